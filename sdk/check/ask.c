@@ -59,7 +59,7 @@ void check_break(struct check *check, const char *rule, const char *slot, const 
 
 bool check_no_memory(struct check *check)
 {
-    return check_fail(check, NULL, NULL, "the check itself is out of memory");
+    return check_fail(check, NULL, NULL, "the check itself ran out of memory");
 }
 
 bool check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
@@ -130,15 +130,16 @@ void check_told_error(struct check *check, const char *slot, const memories_erro
     if (memories_error_code(error) == MEMORIES_NO_MEMORY)
         return;
     if (!error->message || !*message)
-        check_break(check, RULE_ERRORS, slot, "say what failed, and why", "it told an error (%s) without a message",
+        check_break(check, RULE_ERRORS, slot, "report what failed, and why",
+                    "the plugin reported an error (%s) without a message",
                     memories_code_name(memories_error_code(error)));
     else if (end[-1] == '.' || strchr(message, '\n'))
         check_break(check, RULE_ERRORS, slot,
-                    "one sentence, without a final dot: what is around it comes from the core",
+                    "write one sentence without a final period, because the core adds the surrounding text",
                     "the message of an error is not a plain sentence: \"%s\"", message);
     else if (end - message > 500)
-        check_break(check, RULE_ERRORS, slot, "put the service's own words into `cause`",
-                    "the message of an error has %zu characters", (size_t)(end - message));
+        check_break(check, RULE_ERRORS, slot, "put the service's original error text into `cause`",
+                    "the message of an error is too long: %zu characters", (size_t)(end - message));
 }
 
 bool check_is_defect(const memories_error *error)

@@ -81,7 +81,7 @@ bool case_process_begin(struct check *check, const struct check_subject *subject
 static void run_case(struct check *check, const struct check_case *check_case)
 {
     const struct slot *slot = check->plugin ? slot_find(check->plugin->kind, check_case->name) : NULL;
-    const char *reason = SHORT_TEXT(64, "it has no %s", check_case->name);
+    const char *reason = SHORT_TEXT(64, "the plugin has no slot %s", check_case->name);
     const struct check_options *options = check->subject->options;
     const char *exemption = driver_is(check->plugin) ? driver_exemption(check_case->name, options) : NULL;
     if (driver_is(check->plugin))
@@ -92,7 +92,7 @@ static void run_case(struct check *check, const struct check_case *check_case)
     else if (slot && !slot_is_filled(check->plugin, slot))
         check_not_applicable(check, reason);
     else if (check_case->needs_library && plugin_is_program(check->subject->file))
-        check_not_applicable(check, "it is a program");
+        check_not_applicable(check, "the plugin is an executable, not a shared library");
     else if (check_case->live)
         live_run(check, check_case);
     else
@@ -135,9 +135,10 @@ int case_process_run(int report, void *data)
     if (work->check_case->setup)
         work->check_case->setup();
     if (work->obstacle && work->check_case->live)
-        check_skip(&check, "%s has left no deployment that works", work->obstacle);
+        check_skip(&check, "the case %s left no working deployment", work->obstacle);
     else if (work->obstacle)
-        check_skip(&check, "%s has not passed, so further machines might be left behind", work->obstacle);
+        check_skip(&check, "the case %s did not pass, so creating more machines might leave them behind",
+                   work->obstacle);
     else if (work->check_case->before_load || case_process_begin(&check, work->subject, report))
         run_case(&check, work->check_case);
     if (check.plugin && !work->check_case->live)

@@ -80,7 +80,7 @@ int leftovers_remove(const struct check_subject *subject, struct outcome *outcom
     for (char *rest = end.report, *line; (line = strsep(&rest, "\n"));) /* deleted deployments, among other reports */
         json_object_object_del(left, line);
     json_each_member(left, id, nothing) {
-        AUTO_FREE char *message = text_format("objects of the deployment %s may be left", id);
+        AUTO_FREE char *message = text_format("objects of the deployment %s may have been left behind", id);
         if (!message ||
             outcome_add_failure(outcome, NULL, NULL, message, "find and delete them with the service's own tools"))
             failed = error_no_memory(error);

@@ -44,7 +44,7 @@ static void compare(struct check *check, const struct object *expected, const ch
     for (size_t i = 0; expected->state != MEMORIES_STATE_ABSENT && i < ARRAY_COUNT(lasting); i++) {
         const char *had = json_get_string(expected->outputs, lasting[i]), *has = json_get_string(outputs, lasting[i]);
         if (had && !text_equals(had, has))
-            check_fail(check, slot, "an answer's outputs replace the recorded ones",
+            check_fail(check, slot, "return all outputs each time, because they replace the recorded outputs",
                        "%s, the %s of %s is %s, expected %s", when, lasting[i], expected->key, has ? has : "missing",
                        had);
     }
@@ -57,7 +57,7 @@ static void compare(struct check *check, const struct object *expected, const ch
 static bool read_agrees(struct rehearsal *rehearsal, struct batch_request request, const char *way, const char *when)
 {
     AUTO_FREE struct object *seen = calloc(rehearsal->count + 1, sizeof *seen);
-    AUTO_FREE char *situation = text_format("%s, asked by %s", when, way);
+    AUTO_FREE char *situation = text_format("%s, when read by %s", when, way);
     if (!seen || !situation)
         return check_no_memory(rehearsal->check);
     struct rehearsal copy = *rehearsal;
@@ -79,8 +79,10 @@ static void compare_marks(struct check *check, const struct object *object, json
 {
     const char *token = json_get_string(resource, "token"), *node = json_get_string(resource, "node");
     if (token && *token && (strlen(token) < TOKEN_DIGITS_MIN || !text_begins_with(object->token, token)))
-        check_break(check, RULE_TOKENS, "discover", "the core tells duplicates by it: give at least its first 8 digits",
-                    "%s was created with the token %s, and is found with %s", object->key, object->token, token);
+        check_break(check, RULE_TOKENS, "discover",
+                    "return at least the first 8 digits of the token, which the core uses to detect "
+                    "duplicates",
+                    "%s was created with the token %s, but is found with %s", object->key, object->token, token);
     if (node && object->is_node && !text_equals(node, object->node))
         check_fail(check, "discover", NULL, "%s is found as the node %s", object->key, node);
 }
@@ -111,8 +113,8 @@ static bool nodes_are_distinct(struct rehearsal *rehearsal)
     for (size_t i = 0; (node = model_node(rehearsal, i)); i++) {
         const char *id = node->state == MEMORIES_STATE_ABSENT ? NULL : json_get_string(node->outputs, "instance_id");
         if (id && json_get(seen, id))
-            return check_fail(rehearsal->check, "create", NULL, "%s and %s are one machine", json_get_string(seen, id),
-                              node->key);
+            return check_fail(rehearsal->check, "create", NULL, "%s and %s are the same machine",
+                              json_get_string(seen, id), node->key);
         if (id)
             json_set_string(seen, id, node->key);
     }

@@ -29,12 +29,12 @@ static char *crash_text(json_object *crash)
     const char *memory = json_get_string(crash, "memory"), *how = json_get_string(crash, "how");
     const char *call = json_get_string(crash, "call");
     if (call)
-        return text_format("it called %s: a pure slot looks at nothing but its request", call);
+        return text_format("the plugin called %s, but a pure slot may read only its request", call);
     if (memory && !strcmp(how, "expired"))
-        return text_format("it used %s after the slot had returned", memory);
+        return text_format("the plugin used %s after the slot had returned", memory);
     if (memory)
-        return text_format("it read behind the end of %s", memory);
-    return text_format("it crashed: signal %d (%s)", number, strsignal(number));
+        return text_format("the plugin read past the end of %s", memory);
+    return text_format("the plugin crashed: signal %d (%s)", number, strsignal(number));
 }
 
 static void take_crash(struct outcome *outcome, json_object *crash)
@@ -99,16 +99,17 @@ static char *last_words(const char *output)
     size_t from = length;
     while (from && output[from - 1] != '\n' && length - from < 300)
         from--;
-    return length > from ? text_format("it printed: %.*s", (int)(length - from), output + from) : NULL;
+    return length > from ? text_format("the plugin printed: %.*s", (int)(length - from), output + from) : NULL;
 }
 
 /* If the child did not finish, this is a finding of its own. */
 static int add_ending(struct outcome *outcome, const struct child_end *end, uint32_t timeout_ms)
 {
     AUTO_FREE char *ending = child_end_text(end, timeout_ms);
-    AUTO_FREE char *words = end->timed_out && !*end->output
-                                ? strdup("the limit is for all calls of the case: on a busy machine, raise --timeout")
-                                : last_words(end->output);
+    AUTO_FREE char *words =
+        end->timed_out && !*end->output
+            ? strdup("the time limit covers all calls of the case: on a busy machine, raise --timeout")
+            : last_words(end->output);
     AUTO_FREE char *pending =
         end->timed_out && outcome->waits ? text_format("%s: %s was still pending", ending, outcome->waits) : NULL;
     const char *message = outcome->crash && !end->timed_out ? outcome->crash : pending ? pending : ending;
@@ -121,8 +122,10 @@ static int add_printed(struct outcome *outcome, const struct child_end *end)
     if (!*end->printed)
         return 0;
     AUTO_FREE char *words = last_words(end->printed);
-    AUTO_FREE char *message = text_format("it wrote to standard output%s%s", words ? "; " : "", words ? words : "");
-    return message ? outcome_add_failure(outcome, RULE_MESSAGES, NULL, message, "tell the operator with host->log")
+    AUTO_FREE char *message =
+        text_format("the plugin wrote to standard output%s%s", words ? "; " : "", words ? words : "");
+    return message ? outcome_add_failure(outcome, RULE_MESSAGES, NULL, message,
+                                         "send messages to the operator with host->log")
                    : MEMORIES_NO_MEMORY;
 }
 
@@ -133,7 +136,7 @@ static int add_printed_secret(struct outcome *outcome, char *text, const char *s
     if (!name)
         return 0;
     *text = '\0';
-    AUTO_FREE char *message = text_format("it wrote %s, or a part of it, to %s", name, stream);
+    AUTO_FREE char *message = text_format("the plugin wrote %s, or a part of it, to %s", name, stream);
     return message ? outcome_add_failure(outcome, RULE_SECRETS, NULL, message, NULL) : MEMORIES_NO_MEMORY;
 }
 

@@ -260,8 +260,8 @@ static bool carry_objects(struct rehearsal *rehearsal, struct rehearsal *next)
 {
     array_each(rehearsal->objects, rehearsal->count, object)
         if (object->tries && !ARRAY_FIND(next->objects, next->count, key, object->key))
-            return check_fail(rehearsal->check, "lower", "make keys from names, not from addresses",
-                              "with the assigned addresses, it drops %s, which exists", object->key);
+            return check_fail(rehearsal->check, "lower", "derive keys from names, not from addresses",
+                              "with the assigned addresses, the result omits %s, which already exists", object->key);
 
     /* Each object goes to its previous index, as far as that exists. */
     for (size_t i = 0; i < rehearsal->count; i++) {

@@ -128,7 +128,7 @@ static bool keeps_holder(struct rehearsal *rehearsal, const struct object *holde
             continue;
 
         check_break(rehearsal->check, RULE_ADDRESSES, "lower", ADDRESS_HINT,
-                    "the assigned address changes the input %s of %s, which replaces it", input, holder->key);
+                    "the assigned address changes the input %s of %s, which replaces the resource", input, holder->key);
         return false;
     }
     return true;

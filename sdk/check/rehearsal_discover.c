@@ -44,7 +44,8 @@ json_object *rehearsal_discover(struct rehearsal *rehearsal, const char *deploym
         return NULL;
     json_object *resources = json_get_array(answer, "resources");
     if (!resources) {
-        check_fail(check, "discover", "docs/sdk/documents.md describes it", "its result has no array `resources`");
+        check_fail(check, "discover", "docs/sdk/documents.md describes the result",
+                   "the result has no array `resources`");
         return NULL;
     }
     *count = 0;
@@ -52,11 +53,14 @@ json_object *rehearsal_discover(struct rehearsal *rehearsal, const char *deploym
         json_object *resource = json_object_array_get_idx(resources, i);
         const char *owner = json_get_string(resource, "deployment"), *key = json_get_string(resource, "key");
         if (!owner || !key || !json_get_string(resource, "type") || !json_get_string(resource, "state")) {
-            check_fail(check, "discover", NULL, "resource %zu has not all of deployment, key, type and state", i);
+            check_fail(check, "discover", NULL, "resource %zu lacks at least one of deployment, key, type and state",
+                       i);
             return NULL;
         }
         if (deployment && strcmp(owner, deployment)) {
-            check_fail(check, "discover", NULL, "asked for %s it gave something of %s", deployment, owner);
+            check_fail(check, "discover", NULL,
+                       "the request was for the deployment %s, but the plugin returned a resource of %s", deployment,
+                       owner);
             return NULL;
         }
         if (strcmp(owner, rehearsal->deployment))

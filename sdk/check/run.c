@@ -109,16 +109,16 @@ static int check_options(const char *path, const struct check_options *options, 
 {
     struct plugin_file_name file;
     if (options->is_live && plugin_file_name_parse(path, &file) && file.kind != MEMORIES_PLUGIN_TOPOLOGY)
-        return error_with_hint(error, MEMORIES_INVALID, "try a provider with `memories doctor --trial`",
-                               "--live is for topologies");
+        return error_with_hint(error, MEMORIES_INVALID, "test a provider with `memories doctor --trial`",
+                               "--live applies only to topologies");
     if (!options->is_live && options->only && strstr(options->only, "live-"))
-        return error_set(error, MEMORIES_INVALID, "the cases live-… need --live");
+        return error_set(error, MEMORIES_INVALID, "the cases live-… require --live");
     for (const char *at = options->only; at && *at;) {
         size_t length = strcspn(at, ",");
         AUTO_FREE char *name = strndup(at, length);
         if (!text_equals(name, "load") && !ARRAY_FIND(check_cases, check_case_count, name, name))
-            return error_with_hint(error, MEMORIES_INVALID, "memories-plugin(1) lists them", "there is no case \"%s\"",
-                                   name ? name : "");
+            return error_with_hint(error, MEMORIES_INVALID, "memories-plugin(1) lists the cases",
+                                   "there is no case \"%s\"", name ? name : "");
         at += length + (at[length] == ',');
     }
     return 0;
@@ -126,7 +126,7 @@ static int check_options(const char *path, const struct check_options *options, 
 
 static int run_cases(struct run *run, check_progress_fn *on_case)
 {
-    static const struct check_case loading = { .name = "load", .rule = RULE_LOADING, .title = "it loads" };
+    static const struct check_case loading = { .name = "load", .rule = RULE_LOADING, .title = "the plugin loads" };
     on_case("load");
     int failed = run_child(run, &loading, case_process_load, &run->subject);
     json_object *plugin = run->outcomes[0].plugin;
@@ -176,7 +176,7 @@ static int make_directory(struct run *run)
     if (!run->directory)
         return error_no_memory(run->error);
     if (!mkdtemp(run->directory))
-        return error_set_errno(run->error, errno, "can't make a directory like %s", run->directory);
+        return error_set_errno(run->error, errno, "can't create a directory like %s", run->directory);
     run->subject.state_dir = run->directory;
     return 0;
 }
@@ -221,7 +221,8 @@ json_object *check_run(const char *file, const struct check_options *options, ch
     if (!failed && !absolute) {
         failed = error_set_errno(error, errno, "can't check %s", file);
         if (!strchr(file, '/'))
-            error_hint(error, "check takes a file; `memories-plugin doctor %s` tells where a plugin is", file);
+            error_hint(error, "check requires the path of a plugin file; `memories-plugin doctor %s` shows the path",
+                       file);
     }
     if (!failed)
         failed = FIRST_FAILURE(subject_read(&run.subject, options, error), make_directory(&run), begin_document(&run),

@@ -64,7 +64,7 @@ static bool plan(struct scene *scene)
     AUTO_JSON json_object *spec = request ? check_call(check, check_slot("plan"), NULL, request, &error) : NULL;
     if (error && memories_error_code(error) == MEMORIES_INVALID) {
         check_told_error(check, "plan", error);
-        check_skip(check, "plan refuses this configuration (%s): give a right one with --config FILE",
+        check_skip(check, "plan refuses this configuration (%s): pass a valid configuration with --config FILE",
                    memories_error_message(error));
         memories_error_free(error);
         return false;
@@ -259,7 +259,7 @@ json_object *scene_request(struct scene *scene, const char *slot)
                            : !strcmp(slot, "release")  ? scene_release_request(scene, "ready")
                                                        : scene_nodes_request(scene, "ready");
     if (!request)
-        check_fail(scene->check, slot, NULL, "the check itself is out of memory");
+        check_fail(scene->check, slot, NULL, "the check itself ran out of memory");
     return request;
 }
 
@@ -326,20 +326,21 @@ static bool judge(struct check *check, const char *slot, const struct operation_
     bool waits = memories_error_retryable(answer->error) && answer->error->retry_after_ms;
     if (!answer->error || waits || memories_error_code(answer->error) == allowed)
         return true;
-    return check_fail(check, slot, NULL, "%s, it failed with %s: %s", when,
+    return check_fail(check, slot, NULL, "%s, the plugin failed with %s: %s", when,
                       memories_code_name(memories_error_code(answer->error)), memories_error_message(answer->error));
 }
 
 /* A batch that was cancelled before it began may be finished at once, but must not set more and more going. */
 static void judge_cancelled_creation(struct check *check, const struct operation_answer *answers, size_t count)
 {
-    static const char hint[] = "ask host->cancelled before each operation, and return MEMORIES_CANCELLED";
+    static const char hint[] = "call host->cancelled before each operation, and return MEMORIES_CANCELLED";
     if (count < 2 || answers[count - 1].error)
         return;
     if (answers[count - 1].state == MEMORIES_STATE_PENDING || probe_counts().questions)
-        check_fail(check, "create", hint, "asked to stop, it began all %zu operations of a batch", count);
+        check_fail(check, "create", hint, "although cancelled, the plugin started all %zu operations of a batch",
+                   count);
     else
-        check_advise(check, "create", hint, "it never asks whether to stop");
+        check_advise(check, "create", hint, "the plugin never checks for cancellation");
 }
 
 /* Tries a batch again and again in difficult situations, then once without. The tokens stay the same. */
@@ -358,7 +359,7 @@ static bool try_batch(struct rehearsal *rehearsal, struct batch_request request,
             judge_cancelled_creation(check, answers, count);
         for (size_t i = 0; i < count; i++) {
             good = good && judge(check, request.slot, &answers[i], starves ? MEMORIES_NO_MEMORY : MEMORIES_CANCELLED,
-                                 starves ? "without memory of the host" : "asked to stop");
+                                 starves ? "when the host is out of memory" : "when cancelled");
             operation_answer_clear(&answers[i]);
         }
     }
@@ -384,8 +385,8 @@ static bool count_found(struct rehearsal *rehearsal)
         return true;
     AUTO_JSON json_object *found = rehearsal_discover(rehearsal, rehearsal->deployment, &count);
     if (found && count != rehearsal->count)
-        check_fail(rehearsal->check, "create", "equal tokens must never make two objects",
-                   "%zu objects are there of the %zu that were made", count, rehearsal->count);
+        check_fail(rehearsal->check, "create", "the same token must never create two objects",
+                   "%zu objects exist, but %zu were created", count, rehearsal->count);
     return found && count == rehearsal->count;
 }
 

@@ -11,31 +11,37 @@ static const struct importance {
     const char *need;
     const char *without;
 } optional[] = {
-    { "init", "recommended", "the plugin has no host table, and can answer nothing" },
+    { "init", "recommended", "the plugin gets no host table, and can't return any result" },
     { "prepare", "recommended",
-      "mistakes show only while things are being made, and topologies whose nodes talk to each other have no "
-      "addresses to plan with" },
+      "errors appear only while resources are being created, and topologies whose nodes connect to each other have "
+      "no addresses to plan with" },
     { "update", "recommended", "every change of a resource replaces it" },
     { "power", "recommended", "`memories stop` is refused" },
     { "discover", "recommended",
-      "objects that the records don't know can't be found: after a lost state directory they run, and cost, "
-      "until somebody notices" },
+      "unrecorded objects can't be found: after the state directory is lost, they keep running and cost money until "
+      "somebody notices" },
     { "metrics", "optional", "`memories metrics` is refused" },
     { "logs", "optional", "`memories logs` is refused" },
     { "doctor", "optional", "`memories doctor` is refused" },
     { "estimate", "optional", "`memories plan --calls` is refused" },
-    { "programs", "optional", "a program that keeps ending is taken for well where the topology does not ask it" },
+    { "programs", "optional",
+      "a program that keeps exiting is considered healthy unless the topology checks that "
+      "program" },
     { "enter", "optional", "`memories exec` is refused" },
-    { "forget_secrets", "optional", "whoever may look at the service's machines goes on reading what they were given" },
-    { "objects", "optional", "the provider keeps neither shared state nor backups" },
-    { "tunnel", "optional", "the nodes' ports for management have to be open to the machine that runs memories" },
-    { "converge", "recommended", "deploying ends when the nodes run, whether the whole works or not" },
+    { "forget_secrets", "optional",
+      "anyone who can inspect the machines at the service can still read the secrets "
+      "that the machines were given" },
+    { "objects", "optional", "the provider stores neither shared state nor backups" },
+    { "tunnel", "optional", "the nodes' management ports must be open to the machine that runs memories" },
+    { "converge", "recommended", "deploy finishes as soon as the nodes run, even if the deployment does not work" },
     { "status", "recommended", "`memories status` is refused" },
-    { "service_logs", "optional", "`memories logs` has only what the provider knows" },
+    { "service_logs", "optional", "`memories logs` shows only the provider's logs" },
     { "backup", "optional", "`memories backup` is refused" },
     { "restore", "optional", "`memories restore` is refused" },
     { "act", "optional", "`memories action` has nothing to run" },
-    { "release", "optional", "nodes are destroyed without a word to the others, who have to notice it themselves" },
+    { "release", "optional",
+      "nodes are destroyed without notifying the remaining nodes, which must detect the "
+      "removal themselves" },
 };
 
 static int describe_slot(json_object *entry, const struct plugin *plugin, const struct slot *slot)

@@ -184,8 +184,8 @@ int32_t access_require_ssh(struct memories_call *call)
         return code;
 
     return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL,
-                       "install OpenSSH's client, 8.5 or later, or correct ~/.ssh/config",
-                       "ssh can't log in to machines from here: %s", plugin_run_problem(call, result));
+                       "install the OpenSSH client, version 8.5 or later, or correct ~/.ssh/config",
+                       "the ssh client on this machine is not usable: %s", plugin_run_problem(call, result));
 }
 
 /* ---- Finding out who answers ---- */
@@ -238,13 +238,13 @@ static const char *judge_first_contact(struct memories_call *call, const char *o
                                        const char *host_key)
 {
     if (!proof)
-        return "the driver's list lacks its label " LABEL_PROOF;
+        return "the driver's machine list lacks the machine's label " LABEL_PROOF;
     if (!text_equals(fact_of(call, output, "proof"), proof))
-        return "another machine answers at its address";
+        return "a different machine responds at the machine's address";
     if (facts_next(call, &output, "booting"))
         return "cloud-init is still running";
     if (!host_key || host_key[strspn(host_key, KEY_LETTERS)])
-        return "it has no public host key in /etc/ssh";
+        return "the machine has no public host key in /etc/ssh";
     return NULL;
 }
 
@@ -252,7 +252,7 @@ static const char *problem_of(struct memories_call *call, json_object *machine,
                               const struct memories_command_result *result)
 {
     if (!json_get(machine, "host_key") && strstr(result->messages, "Permission denied ("))
-        return "the key is refused, as it is until the machine has run its user data";
+        return "the SSH key is refused, which is expected until the machine has run its user data";
     return login_problem(call, &(struct login){ .result = result });
 }
 
@@ -261,7 +261,7 @@ struct contact access_contact(struct memories_call *call, struct driver *driver,
 {
     const struct memories_command_result *result = run_contact(call, driver, machine, address);
     if (!result)
-        return (struct contact){ .problem = "the login was not tried" };
+        return (struct contact){ .problem = "the login was not attempted" };
 
     const char *output = result->output;
     if (result->exit_code || !facts_next(call, &(const char *){ output }, "complete"))
@@ -277,6 +277,6 @@ struct contact access_contact(struct memories_call *call, struct driver *driver,
         contact.problem = judge_first_contact(call, output, proof, contact.host_key);
     }
     if (!contact.addresses)
-        contact.problem = "memory ran out";
+        contact.problem = "out of memory";
     return contact;
 }

@@ -50,8 +50,8 @@ struct memories_error_detail changes_switch(struct memories_call *call, struct d
 {
     struct memories_error_detail error = { 0 };
     if (!memories_kit_own_driver->power) {
-        functions_fail(call, &error, MEMORIES_UNSUPPORTED, "switch it on in the service's console",
-                       "machine %s is switched off, and its driver can't switch machines",
+        functions_fail(call, &error, MEMORIES_UNSUPPORTED, "start the machine in the hosting service's console",
+                       "machine %s is stopped, and its driver can't start or stop machines",
                        json_get_string(machine, "name"));
         return error;
     }
@@ -76,7 +76,8 @@ static struct memories_error_detail delete_unlisted(struct memories_call *call, 
     *is_gone = observed.presence == MACHINE_GONE;
     if (*is_gone && !json_get(machine, "instance_id"))
         plugin_log(call, MEMORIES_LOG_WARNING,
-                   "machine %s may have been ordered, and was never listed; look for it in the service's console",
+                   "machine %s may have been ordered but was never listed; look for it in the hosting service's "
+                   "console",
                    name);
     if (*is_gone)
         return error;
@@ -87,7 +88,7 @@ static struct memories_error_detail delete_unlisted(struct memories_call *call, 
         return error;
     }
 
-    functions_fail(call, &error, MEMORIES_TRANSIENT, NULL, "the service has not listed machine %s yet", name);
+    functions_fail(call, &error, MEMORIES_TRANSIENT, NULL, "the hosting service has not listed machine %s yet", name);
     error.retry_after_ms = POLL_MS;
     return error;
 }
@@ -131,7 +132,7 @@ bool changes_is_deletion_late(struct memories_call *call, struct driver *driver,
         return false;
 
     functions_fail(call, error, MEMORIES_FAILED,
-                   "run the command again, or delete the machine in the service's console",
-                   "the service has accepted the deletion of machine %s, and still lists it", name);
+                   "run the command again, or delete the machine in the hosting service's console",
+                   "the hosting service accepted the deletion of machine %s but still lists it", name);
     return true;
 }

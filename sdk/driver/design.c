@@ -70,7 +70,8 @@ static int32_t refuse_namesake(const struct design *design)
     for (size_t i = 0; i < json_count(machines); i++)
         if (text_equals(listing_label(json_at(machines, i), LABEL_DEPLOYMENT), design->driver->ssh->deployment))
             return plugin_fail(design->call, MEMORIES_CONFLICT, NULL, "run the command again",
-                               "the account has another deployment with this id, which began in the same second");
+                               "the account contains another deployment with this id, which was created in the same "
+                               "second");
     return MEMORIES_OK;
 }
 
@@ -90,7 +91,7 @@ static int32_t refuse_switched_off(const struct design *design)
 
         const char *hint = plugin_format(design->call, "first run: memories start %s", design->driver->ssh->deployment);
         return plugin_fail(design->call, MEMORIES_CONFLICT, NULL, hint,
-                           "machine %s is switched off, so its node can't be changed",
+                           "machine %s is stopped, so its node can't be changed",
                            json_get_string(machine_of(design, node), "name"));
     }
     return MEMORIES_OK;
@@ -132,8 +133,8 @@ static json_object *place_for_ssh(const struct design *design, json_object *node
         return json_ref(place);
 
     const char *text = plugin_format(design->call,
-                                     "machine %s has moved from %s to %s, where the other nodes don't look for it; "
-                                     "replace it with: memories heal %s --node %s",
+                                     "the address of machine %s has changed from %s to %s, but the other nodes still "
+                                     "use the previous address; replace the node with: memories heal %s --node %s",
                                      name, address, json_get_string(machine, "private_address"),
                                      design->driver->ssh->deployment, json_get_string(node, "name"));
     return !text || preflight_note(design->result, NULL, text, true) || json_set_string(entry, "address", address)
@@ -196,14 +197,15 @@ static int32_t choose_keys(const struct design *design)
 
     if (!json_count(keys) && !json_get_bool(json_get(design->request, "spec"), "login_key", false))
         return plugin_fail(design->call, MEMORIES_INVALID, "config.ssh_keys",
-                           "list your public key there, or set login_key: true", "no key could log in to the machines");
+                           "add your public key to this list, or set login_key: true",
+                           "no SSH key would be able to log in to the machines");
     if (json_get(design->request, "choices") || configured)
         return MEMORIES_OK;
 
     const char *text = json_count(keys)
-                           ? "the public keys in ~/.ssh can log in to the machines too, which `recover` needs"
-                           : "only the deployment's own key can log in to the machines; if the state "
-                             "directory is lost, `recover` can only find them for `delete`";
+                           ? "the public keys in ~/.ssh can also log in to the machines, which `recover` requires"
+                           : "only the deployment's own SSH key can log in to the machines; if the state directory "
+                             "is lost, `recover` can find the machines, but you can then only `delete` them";
     return preflight_note(design->result, "config.ssh_keys", text, false) ? plugin_no_memory(design->call)
                                                                           : MEMORIES_OK;
 }
@@ -244,8 +246,8 @@ static int32_t warn_of_kept_machines(const struct design *design)
 
     return warn(design, NULL,
                 plugin_format(design->call,
-                              "the machines that exist stay as they are, and only new ones get the changed settings; "
-                              "to replace one, with the loss of its data: memories heal %s --node NODE",
+                              "the changed settings apply only to new machines, and existing machines stay as they "
+                              "are; to replace a machine and lose its data, run: memories heal %s --node NODE",
                               design->driver->ssh->deployment));
 }
 
@@ -295,7 +297,7 @@ int32_t design_prepare(void *instance, struct memories_call *call, const char *t
     if (!request)
         return MEMORIES_INVALID;
     if (!json_get_object(request, "spec"))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request of prepare has no spec");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request for the slot prepare contains no spec");
 
     AUTO_JSON json_object *result = json_object_new_object(), *entries = json_object_new_array();
     struct memories_error_detail error;

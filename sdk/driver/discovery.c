@@ -72,9 +72,9 @@ static int32_t meet(const struct search *search, json_object *machine)
 
     if (!provider_recall(search->call, search->driver->ssh, "unmet", name))
         plugin_log(search->call, MEMORIES_LOG_WARNING,
-                   "the node on machine %s can't be recovered now: %s. The machine can be deleted; to keep the node, "
-                   "make the login work and recover into another state directory",
-                   name, observed.reason ? observed.reason : "the machine does not run");
+                   "the node on machine %s can't be recovered now: %s. You can delete the machine. To keep the node, "
+                   "fix the SSH login and recover into another state directory",
+                   name, observed.reason ? observed.reason : "the machine is not running");
     provider_remember(search->driver->ssh, "unmet", name, "");
     return MEMORIES_OK;
 }
@@ -193,8 +193,9 @@ static int32_t examine(struct doctor *doctor, void *instance)
 
     const char *account = json_get_string(listing, "account");
     doctor_add(doctor, "service", "ok",
-               plugin_format(call, "it answers%s%s; machines of memories: %zu", account ? " for the account " : "",
-                             account ? account : "", json_count(json_get(listing, "machines"))),
+               plugin_format(call, "the hosting service responds%s%s; machines created by memories: %zu",
+                             account ? " for the account " : "", account ? account : "",
+                             json_count(json_get(listing, "machines"))),
                NULL);
 
     int32_t code = doctor_tell(doctor);

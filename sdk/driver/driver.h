@@ -18,8 +18,9 @@
 #define LOGIN_KEY_SECRET "secret:login/public_key"
 
 #define POLL_MS 2000
-#define UNLISTED_HINT                                                                                              \
-    "check the driver's credentials and configuration; if the machine is gone for good, give it up with --forget " \
+#define UNLISTED_HINT                                                                                       \
+    "check the driver's credentials and configuration; if the machine is permanently gone, remove it from " \
+    "the records with the option --forget "                                                                 \
     "of heal or delete"
 
 #define LABEL_DEPLOYMENT "memories-id" /* short, since a tag may have only 50 characters */

@@ -85,7 +85,7 @@ int32_t functions_fail(struct memories_call *call, struct memories_error_detail 
     };
     if (!error->message) {
         error->code = MEMORIES_NO_MEMORY;
-        error->message = "memory ran out";
+        error->message = "out of memory";
     }
     return error->code;
 }
@@ -97,7 +97,7 @@ struct attempt functions_call(struct memories_call *call, struct driver *driver,
     json_object *config = json_get(driver->ssh->request, "config");
     AUTO_JSON json_object *texts = json_object_new_object();
     if (!texts || json_set_new(request, "config", config ? json_copy(config) : json_object_new_object())) {
-        functions_fail(call, &attempt.error, MEMORIES_NO_MEMORY, NULL, "memory ran out");
+        functions_fail(call, &attempt.error, MEMORIES_NO_MEMORY, NULL, "out of memory");
         return attempt;
     }
 
@@ -110,7 +110,7 @@ struct attempt functions_call(struct memories_call *call, struct driver *driver,
         const char *result = json_get_string(texts, "result");
         attempt.result = plugin_copy(call, result);
         if (result && !attempt.result)
-            functions_fail(call, &attempt.error, MEMORIES_NO_MEMORY, NULL, "memory ran out");
+            functions_fail(call, &attempt.error, MEMORIES_NO_MEMORY, NULL, "out of memory");
         return attempt;
     }
 
@@ -119,7 +119,7 @@ struct attempt functions_call(struct memories_call *call, struct driver *driver,
         functions_fail(call, &attempt.error, code, NULL, "stopped on request");
     else if (!attempt.error.message || !attempt.error.code)
         functions_fail(call, &attempt.error, code, "report this to the driver's author",
-                       "the driver's %s has failed without a reason", name);
+                       "the driver's function %s failed without reporting a reason", name);
     return attempt;
 }
 

@@ -69,7 +69,7 @@ static int32_t answer_for_off(struct task *task)
     if (task->verb == VERB_READ || is_stop)
         return answer(task, task->outputs ? MEMORIES_STATE_STOPPED : MEMORIES_STATE_UNKNOWN);
     if (!task->operation.power_on)
-        return refuse(task, "is switched off, so its node can't be changed", "start");
+        return refuse(task, "is stopped, so its node can't be changed", "start");
 
     const struct memories_error_detail error = changes_switch(task->call, task->driver, task->machine, true);
     if (error.code)
@@ -100,7 +100,7 @@ static int32_t consult_machine(struct task *task)
         (json_get(task->machine, "off") || provider_recall(task->call, task->driver->ssh, "booting", name));
     switch (observed.presence) {
     case MACHINE_GONE:
-        return task->verb == VERB_READ ? answer(task, MEMORIES_STATE_ABSENT) : refuse(task, "is gone", "heal");
+        return task->verb == VERB_READ ? answer(task, MEMORIES_STATE_ABSENT) : refuse(task, "no longer exists", "heal");
     case MACHINE_OFF:
         return answer_for_off(task);
     case MACHINE_CHANGING:
@@ -172,7 +172,7 @@ static int32_t prepare_task(struct task *task)
     if (!name || (task->verb == VERB_CREATE && !json_says(task->machine, "instance_id", id))) {
         task->is_answered = true;
         return plugin_operation_fail(task->call, task->index, MEMORIES_CONFLICT, task->operation.key,
-                                     "run the command again", "the node was designed before its machine existed");
+                                     "run the command again", "the node was planned before its machine existed");
     }
 
     int32_t code = consult_machine(task);

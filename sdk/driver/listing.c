@@ -74,7 +74,7 @@ static const char *check_machine(json_object *machine)
     if (!id || !*id)
         return "`id` is not a string";
     if (!has_state)
-        return "`state` is none of pending, running, stopped and failed";
+        return "`state` is not one of pending, running, stopped and failed";
     if (!json_get_object(machine, "labels"))
         return "`labels` is not an object";
     if (!normalize_address(machine, "address"))
@@ -82,7 +82,7 @@ static const char *check_machine(json_object *machine)
     if (!normalize_address(machine, "private_address"))
         return "`private_address` is not an IP address";
     if (port < 1 || port > 65535)
-        return "`ssh_port` is not a port";
+        return "`ssh_port` is not a port number";
     return NULL;
 }
 
@@ -97,11 +97,12 @@ static int replace_name(struct memories_call *call, json_object *machine)
 /* The account's other machines are none of the kit's business, whatever the driver says of them. */
 json_object *listing_check(struct memories_call *call, const char *text, struct memories_error_detail *error)
 {
-    static const char hint[] = "this is a defect of the driver; see `list` in docs/sdk/drivers.md";
+    static const char hint[] = "this is a bug in the driver; see `list` in docs/sdk/drivers.md";
     AUTO_JSON json_object *given = text ? json_tokener_parse(text) : NULL;
     json_object *machines = json_get_array(given, "machines");
     if (!machines) {
-        functions_fail(call, error, MEMORIES_INTERNAL, hint, "the driver's list has no array `machines`");
+        functions_fail(call, error, MEMORIES_INTERNAL, hint,
+                       "the result of the driver's function list has no array `machines`");
         return NULL;
     }
 
@@ -116,7 +117,7 @@ json_object *listing_check(struct memories_call *call, const char *text, struct 
 
         const char *problem = name ? check_machine(machine) : "`name` is not a string";
         if (problem) {
-            functions_fail(call, error, MEMORIES_INTERNAL, hint, "in the driver's list, %s: %s",
+            functions_fail(call, error, MEMORIES_INTERNAL, hint, "the driver's machine list is invalid at %s: %s",
                            name ? name : "a machine", problem);
             return NULL;
         }
@@ -124,7 +125,7 @@ json_object *listing_check(struct memories_call *call, const char *text, struct 
     }
 
     if (failed)
-        functions_fail(call, error, MEMORIES_NO_MEMORY, NULL, "memory ran out");
+        functions_fail(call, error, MEMORIES_NO_MEMORY, NULL, "out of memory");
     return failed ? NULL : json_ref(listing);
 }
 
@@ -188,7 +189,7 @@ bool listing_refuse_other_account(struct memories_call *call, json_object *listi
     if (!account || !present || text_equals(account, present))
         return false;
 
-    functions_fail(call, error, MEMORIES_DENIED, "use the credentials that it was deployed with",
-                   "the deployment belongs to the account %s, and the credentials are those of %s", account, present);
+    functions_fail(call, error, MEMORIES_DENIED, "use the credentials with which the deployment was created",
+                   "the deployment belongs to the account %s, but the credentials belong to %s", account, present);
     return true;
 }

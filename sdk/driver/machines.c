@@ -62,8 +62,8 @@ static int32_t switch_and_wait(const struct task *task, bool is_on)
 static int32_t park(const struct task *task)
 {
     plugin_log(task->call, MEMORIES_LOG_WARNING,
-               "machine %s stays switched on, and is billed: it could get another address, and the other nodes need "
-               "this one",
+               "machine %s keeps running and is still billed, because stopping it could change its address, which "
+               "the other nodes need",
                task->name);
     return json_set_bool(task->machine, "parked", true) ? plugin_no_memory(task->call)
                                                         : answer(task, MEMORIES_STATE_STOPPED);
@@ -84,10 +84,10 @@ static int32_t answer_gone(const struct task *task, bool is_awaited)
 
     struct memories_error_detail error;
     functions_fail(task->call, &error, MEMORIES_FAILED,
-                   "look for it in the service's console, and delete it if it is there: the driver's list has to "
-                   "show each machine with the name that it was given",
-                   "the service has accepted machine %s, and does not list it after %lld s", task->name,
-                   (long long)(task->driver->lag_ms / 1000));
+                   "look for the machine in the hosting service's console, and delete it if it exists; the driver's "
+                   "function list must return each machine under the name that it was created with",
+                   "the hosting service accepted the order for machine %s but still does not list it after %lld s",
+                   task->name, (long long)(task->driver->lag_ms / 1000));
     return answer_error(task, error);
 }
 
@@ -103,7 +103,7 @@ static int32_t answer_observed(const struct task *task, const struct observation
     case MACHINE_OFF:
         if (is_wanted_on && memories_kit_own_driver->power)
             return switch_and_wait(task, true);
-        return is_new(task) ? answer_pending(task, "it is switched off") : answer(task, MEMORIES_STATE_STOPPED);
+        return is_new(task) ? answer_pending(task, "the machine is stopped") : answer(task, MEMORIES_STATE_STOPPED);
     case MACHINE_SILENT:
         if (is_awaited || !json_get(task->machine, "host_key"))
             return answer_pending(task, is_awaited ? observed->reason : NULL);
@@ -146,7 +146,8 @@ static void warn_of_twins(const struct task *task)
 
         provider_remember(task->driver->ssh, "twin", id, "");
         plugin_log(task->call, MEMORIES_LOG_WARNING,
-                   "machine %s (id %s) is billed and not used: %s has machine %s. Delete it in the service's console",
+                   "machine %s (id %s) is billed but not used, because %s uses machine %s. Delete the unused machine "
+                   "in the hosting service's console",
                    json_get_string(other, "name"), id, listing_label(own, LABEL_NODE), task->name);
     }
 }
@@ -243,7 +244,8 @@ static int32_t await_earlier_order(const struct task *task)
 
     struct memories_error_detail error;
     functions_fail(call, &error, MEMORIES_TRANSIENT, NULL,
-                   "the request for machine %s had no clear result, and the service does not list that machine",
+                   "the outcome of the request to create machine %s is unknown, and the hosting service does not "
+                   "list that machine",
                    task->name);
     error.cause = provider_recall(call, memory, "failure", task->name);
     if (since && now_ms - strtoll(since, NULL, 10) >= task->driver->lag_ms)
@@ -276,7 +278,7 @@ static int32_t create_machine(struct task *task, json_object *listing)
 static int32_t refuse_switching(const struct task *task, const char *reason)
 {
     return plugin_operation_fail(task->call, task->index, MEMORIES_FAILED, task->operation->key, UNLISTED_HINT,
-                                 "can't switch machine %s: %s", task->name, reason);
+                                 "can't start or stop machine %s: %s", task->name, reason);
 }
 
 static int32_t destroy_machine(struct task *task)
@@ -298,7 +300,7 @@ static int32_t power_machine(struct task *task)
     if (observed.error.code)
         return answer_error(task, observed.error);
     if (observed.presence == MACHINE_GONE)
-        return refuse_switching(task, "it does not exist any more");
+        return refuse_switching(task, "the machine no longer exists");
     if (observed.presence == MACHINE_UNLISTED || observed.presence == MACHINE_FAILED)
         return refuse_switching(task, observed.reason);
 

@@ -26,7 +26,7 @@ static struct observation found(enum presence presence, const char *reason)
 static struct observation without_memory(struct memories_call *call)
 {
     struct observation observation = { 0 };
-    functions_fail(call, &observation.error, MEMORIES_NO_MEMORY, NULL, "memory ran out");
+    functions_fail(call, &observation.error, MEMORIES_NO_MEMORY, NULL, "out of memory");
     return observation;
 }
 
@@ -90,7 +90,7 @@ static struct observation observe_running(struct memories_call *call, struct dri
     if (is_known && !json_get(machine, "off") && json_says(machine, "listed", listed_way(call, listed)))
         return found(MACHINE_RUNNING, NULL);
     if (!is_known && !may_meet)
-        return found(MACHINE_SILENT, "nobody has logged in to it yet");
+        return found(MACHINE_SILENT, "no SSH login to the machine has succeeded yet");
     if (json_set_int(machine, "ssh_port", json_get_int(listed, "ssh_port", SSH_PORT)))
         return without_memory(call);
 
@@ -106,9 +106,9 @@ static struct observation observe_running(struct memories_call *call, struct dri
         if (!contact.problem)
             return confirm(call, machine, listed, &contact, candidates[i]);
         if (!problem)
-            problem = plugin_format(call, "no login at %s: %s", candidates[i], contact.problem);
+            problem = plugin_format(call, "can't log in at %s: %s", candidates[i], contact.problem);
     }
-    return found(MACHINE_SILENT, problem ? problem : "it has no address yet");
+    return found(MACHINE_SILENT, problem ? problem : "the machine has no address yet");
 }
 
 static struct observation observe_listed(struct memories_call *call, struct driver *driver, json_object *machine,
@@ -123,7 +123,7 @@ static struct observation observe_listed(struct memories_call *call, struct driv
     if (json_says(listed, "state", "pending") || provider_recall(call, driver->ssh, "deleted", name))
         return found(MACHINE_CHANGING, NULL);
     if (json_says(listed, "state", "failed"))
-        return found(MACHINE_FAILED, "the service reports that it has failed");
+        return found(MACHINE_FAILED, "the hosting service reports that the machine has failed");
     if (json_says(listed, "state", "stopped"))
         return json_set_bool(machine, "off", true) ? without_memory(call) : found(MACHINE_OFF, NULL);
     return observe_running(call, driver, machine, listed, may_meet);
@@ -158,17 +158,20 @@ static struct observation observe_unlisted(struct memories_call *call, struct dr
     bool could_answer = is_known && !json_get(machine, "off");
     bool is_same_account = json_says(listing, "account", json_get_string(machine, "account"));
     if (!could_answer && !is_same_account && !lists_deployment(driver, listing))
-        return found(MACHINE_UNLISTED, "it can't be asked, and the service lists no machine of this deployment");
+        return found(MACHINE_UNLISTED, "the machine can't be queried, and the hosting service lists no machine of this "
+                                       "deployment");
 
     struct contact contact = { .problem = "", .is_absent = true };
     if (is_known && driver->logs_in)
         contact = access_contact(call, driver, machine, address, NULL);
     if (!contact.problem)
-        return found(MACHINE_UNLISTED, "the service does not list it, but it answers a login");
+        return found(MACHINE_UNLISTED, "the hosting service does not list the machine, but the machine responds to an "
+                                       "SSH login");
     if (!contact.is_absent)
         return found(
             MACHINE_UNLISTED,
-            plugin_format(call, "the service does not list it, and a login does not tell: %s", contact.problem));
+            plugin_format(call, "the hosting service does not list the machine, and an SSH login was inconclusive: %s",
+                          contact.problem));
 
     provider_remember(driver->ssh, "gone", name, "");
     return found(MACHINE_GONE, NULL);

@@ -72,9 +72,9 @@ static int32_t report(struct memories_call *call, const char *method, const char
     if (account_end)
         place = account_end + 1;
 
-    const char *outcome = response->status ? "has failed" : "got no answer";
+    const char *outcome = response->status ? "has failed" : "received no response";
     if (response->status == 429)
-        outcome = "has met the rate limit";
+        outcome = "was rate limited";
     const char *message = plugin_format(call, "%s %.*s %s", method, (int)strcspn(place, "?"), place, outcome);
     if (!message)
         return plugin_no_memory(call);

@@ -28,7 +28,7 @@ enum {
     READER_WAIT_MS = 20,       /* for room in the program's input, before its output is read again */
 };
 
-#define PROTOCOL_HINT "plugins-any-language.md tells its author what it has to read and print"
+#define PROTOCOL_HINT "docs/sdk/plugins-any-language.md describes what a plugin must read and print"
 
 extern const char schema_messages[];
 
@@ -128,7 +128,7 @@ static int32_t serve_line(struct dialogue *dialogue, const char *line)
     AUTO_JSON json_object *message = parse_message(line, &misfit);
     if (!message) {
         const char *where = memories_error_where(misfit);
-        const char *what = plugin_format(call, "printed a wrong %s", where ? where : "message");
+        const char *what = plugin_format(call, "printed an invalid %s", where ? where : "message");
         return what ? fail_defective(dialogue, what, memories_error_message(misfit)) : plugin_no_memory(call);
     }
     const char *service = lh_entry_k(json_first_entry(message));
@@ -137,7 +137,7 @@ static int32_t serve_line(struct dialogue *dialogue, const char *line)
                        : executable_serve(call, service, json_get(message, service), &answer);
     note_secrets(dialogue, message, answer);
     if (answer && dialogue->unsent.length > LINE_BYTES_MAX)
-        return fail_defective(dialogue, "does not read the answers to its messages", "");
+        return fail_defective(dialogue, "does not read the responses to its messages", "");
     return !code && answer ? send_line(dialogue, answer) : code;
 }
 
@@ -182,7 +182,7 @@ static void on_look(void *user_data)
         dialogue->code = MEMORIES_CANCELLED;
     else if (now_ms - dialogue->heard_ms > (text_equals(call->slot, "describe") ? LOAD_SILENCE_MS : SILENCE_MS))
         dialogue->code =
-            fail_defective(dialogue, "hangs", "it has to read its input by lines, and to flush its output");
+            fail_defective(dialogue, "hangs", "the plugin must read its input line by line and flush its output");
 }
 
 static int on_messages(const char *bytes, size_t count, void *user_data)
@@ -215,7 +215,7 @@ static int32_t run_slot(struct memories_call *call, const char *name, json_objec
 {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC))
-        return plugin_fail_errno(call, errno, plugin.path, NULL, "can't make a pipe to the plugin");
+        return plugin_fail_errno(call, errno, plugin.path, NULL, "can't create a pipe to the plugin");
     AUTO_FD int reader = ends[0]; /* it stays open here, so that no write raises SIGPIPE */
     AUTO_FD int writer = ends[1];
     fcntl(writer, F_SETFL, O_NONBLOCK);
@@ -380,8 +380,8 @@ static enum load_failure refuse_unanswered(const struct child_result *result, st
 {
     AUTO_FREE char *text = traceback_text(traceback);
     const char *last_line = traceback_last_line(text);
-    refuse(LOAD_NOT_A_PLUGIN, plugin.path, PROTOCOL_HINT, error, "it has not answered `query` (%s)%s%s",
-           result->end == CHILD_LATE ? "it hangs" : result->how, text ? ": " : "", last_line);
+    refuse(LOAD_NOT_A_PLUGIN, plugin.path, PROTOCOL_HINT, error, "the plugin did not respond to `query` (%s)%s%s",
+           result->end == CHILD_LATE ? "timed out" : result->how, text ? ": " : "", last_line);
 
     if (text && last_line != text)
         error_output(error, "%s", text);
@@ -406,13 +406,15 @@ static enum load_failure query(const struct plugin_file_name *file, memories_err
     if (child_run(&child, &result))
         return refuse(
             LOAD_LINK, plugin.path,
-            "it needs chmod +x, and a first line like #!/bin/sh that names an installed program, with no CR or BOM",
-            error, "it can't be started: %s", strerror(result.start_error));
+            "make the file executable (chmod +x), and start it with a line like #!/bin/sh that names an installed "
+            "program and contains no CR or BOM",
+            error, "the plugin can't be started: %s", strerror(result.start_error));
     if (result.end != CHILD_WELL || !output.length)
         return refuse_unanswered(&result, &traceback, error);
     AUTO_JSON json_object *message = parse_message(output.data, &misfit);
     if (!json_get(message, "plugin"))
-        return refuse(LOAD_NOT_A_PLUGIN, plugin.path, PROTOCOL_HINT, error, "its answer to `query` is wrong: %s",
+        return refuse(LOAD_NOT_A_PLUGIN, plugin.path, PROTOCOL_HINT, error,
+                      "the plugin's response to `query` is invalid: %s",
                       misfit ? memories_error_message(misfit) : "expected the message `plugin`");
     return take_identity(json_get(message, "plugin"), file, error);
 }

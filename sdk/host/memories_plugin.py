@@ -36,7 +36,7 @@ class Failure(Exception):
 
 def _encode(value: object) -> Json:
     if not isinstance(value, bytes):
-        raise TypeError(f"JSON has no {type(value).__name__}")
+        raise TypeError(f"a value of type {type(value).__name__} can't be converted to JSON")
     return {"base64": binascii.b2a_base64(value, newline=False).decode()}
 
 
@@ -95,14 +95,15 @@ def _failure_of(method: str, url: str, response: Json) -> Failure:
     status, parts = response["status"], urlsplit(url)
     request = f"{method} {parts.netloc.rpartition('@')[2]}{parts.path}"
     if not status:
-        return Failure(response["error_code"] or "transient", f"{request} got no answer", cause=response["error"],
+        return Failure(response["error_code"] or "transient", f"{request} received no "
+                                                              "response", cause=response["error"],
                        effect="none" if response["sent"] else "refused")
 
     code = _CODES.get(status, "transient" if status >= 500 else "failed")
     cause = "".join(chr(byte) if 32 <= byte < 127 else " " for byte in response["body"][:400])
     headers = {name: value.strip() for name, _, value in (line.partition(":") for line in response["headers"])}
     pause = headers.get("retry-after", "")
-    outcome = "has met the rate limit" if status == 429 else "has failed"
+    outcome = "was rate limited" if status == 429 else "has failed"
     failure = Failure(code, f"{request} {outcome}", http_status=status, cause=cause or None,
                       request_id=response["request_id"],
                       retry_after_ms=1000 * min(int(pause), 86400) if pause.isdecimal() else 0)
@@ -149,11 +150,11 @@ def _enforce_rules(name: str) -> None:
     def refuse_input(event: str, arguments: tuple[object, ...]) -> None:
         is_import = event == "open" and str(arguments[0]).endswith((".pyc", ".py", sys.argv[0]))  # or a traceback
         if event in ("open", "socket.connect", "subprocess.Popen", "os.system") and not is_import:
-            sys.exit(f"it called {event}({arguments[0]!r}): a pure slot looks at nothing but its request")
+            sys.exit(f"the plugin called {event}({arguments[0]!r}), but a pure slot may read only its request")
 
     def refuse_sleep(seconds: Any) -> None:
         if sys._getframe(1).f_globals["__name__"] != "subprocess":
-            sys.exit("it waits in time.sleep: answer with poll_after_ms instead")
+            sys.exit("the plugin waits in time.sleep: return poll_after_ms instead")
 
     if name in ("plan", "lower"):
         sys.addaudithook(refuse_input)

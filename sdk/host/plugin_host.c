@@ -120,8 +120,8 @@ static int32_t gather(struct memories_call *call, const struct memories_http_req
                 const struct memories_error_detail detail = {
                     .size = sizeof detail,
                     .code = room > GATHERED_BYTES_MAX ? MEMORIES_UNSUPPORTED : MEMORIES_NO_MEMORY,
-                    .message = "a plugin in a process of its own can't send so much at once",
-                    .hint = "let it work in the program itself: leave out `isolate` and --isolate",
+                    .message = "the message is too large for a plugin that runs in a separate process",
+                    .hint = "run the plugin in the main process: remove `isolate` and --isolate",
                 };
                 return forward_fail(call, &detail);
             }
@@ -161,7 +161,7 @@ static void hand_over(const struct memories_http_request *request, struct memori
     if (request->on_body(request->user_data, response->body, response->body_bytes)) {
         response->status = 0;
         response->error_code = MEMORIES_FAILED;
-        response->error = "the reply was not wanted to its end";
+        response->error = "the receiver stopped reading before the end of the response";
     }
     response->body = "";
     response->body_bytes = 0;
@@ -214,7 +214,7 @@ static void hand_over_output(const struct memories_command *command, struct memo
     if (command->on_output(command->user_data, result->output, result->output_bytes)) {
         result->exit_code = -1;
         result->error_code = MEMORIES_FAILED;
-        result->error = "the output was not wanted to its end";
+        result->error = "the receiver stopped reading before the end of the output";
     }
     result->output = "";
     result->output_bytes = 0;
@@ -278,7 +278,7 @@ static struct memories_host forward_host = {
     .run = forward_run,
 };
 _Static_assert(sizeof forward_host == offsetof(struct memories_host, run) + sizeof forward_host.run,
-               "a service of plugin.h is not carried over to the core yet");
+               "a host service of plugin.h is not forwarded to the core yet");
 
 /* ---- Calls ------------------------------------------------------------------------------------------------------- */
 
@@ -344,7 +344,7 @@ static int say_hello(const char *path, const char *protocol)
     if (text_equals(protocol, ISOLATE_PROTOCOL))
         plugin = (plugin_is_program(path) ? executable_map : loader_map_file)(path, &failure, &error);
     else
-        error_set(&error, MEMORIES_FAILED, "memories was upgraded while this program ran; start the program again");
+        error_set(&error, MEMORIES_FAILED, "memories was upgraded while this program was running; restart the program");
     message_put_number(&hello, plugin ? LOAD_OK : failure);
     if (plugin)
         put_plugin(&hello);
@@ -360,7 +360,7 @@ static int say_hello(const char *path, const char *protocol)
 int main(int argc, char **argv)
 {
     if (argc < 2) {
-        fprintf(stderr, "memories-plugin-host is started by memories, for plugins that it isolates\n");
+        fprintf(stderr, "memories-plugin-host is an internal program that memories starts to run isolated plugins\n");
         return 2;
     }
     prctl(PR_SET_DUMPABLE, 0); /* nobody may read the memory of this process: a plugin gets the deployment's secrets */

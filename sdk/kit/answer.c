@@ -19,10 +19,10 @@ json_object *memories_kit_answer_wait(const char *message, int poll_after_ms)
 const char *memories_kit_answer_node_problem(json_object *node)
 {
     if (json_get_bool(node, "unseen", false)) /* its state is only the last one on record */
-        return "its provider can't see it";
+        return "the provider can't observe the node";
     if (!json_says(node, "state", "ready"))
         return json_get_string_or(node, "state", "absent");
-    return json_get_string(json_get(node, "outputs"), "address") ? NULL : "it has no address";
+    return json_get_string(json_get(node, "outputs"), "address") ? NULL : "the node has no address";
 }
 
 json_object *memories_kit_answer_add_member(json_object *status, json_object *node, const char *problem)

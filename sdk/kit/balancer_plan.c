@@ -124,10 +124,11 @@ int32_t balancer_refuse_port(struct memories_call *call, const struct balancer_o
                              int port)
 {
     struct buffer hint = plugin_buffer(call);
-    buffer_add(&hint, "let `to` name one of the deployment's TCP ports:");
+    buffer_add(&hint, "set `to` to one of the deployment's TCP ports:");
     for (size_t i = 0; i < options->offer_count; i++)
         buffer_printf(&hint, "%s %d", i ? "," : "", options->offers[i].port);
-    return plugin_fail(call, MEMORIES_INVALID, where, buffer_text(&hint), "nothing serves port %d", port);
+    return plugin_fail(call, MEMORIES_INVALID, where, buffer_text(&hint),
+                       "no service of the deployment listens on port %d", port);
 }
 
 /* The first key that says how to speak with the program; NULL: there is none. */
@@ -146,8 +147,10 @@ static int32_t check_for_server(struct memories_call *call, json_object *asked, 
     if (!key)
         return MEMORIES_OK;
     return plugin_fail(call, MEMORIES_INVALID, where,
-                       json_get(asked, "certificate") ? "give it as config.server.gateway.certificate" : "leave it out",
-                       "the port of the Memories Server takes no `%s`", key);
+                       json_get(asked, "certificate")
+                           ? "set the certificate in config.server.gateway.certificate instead"
+                           : "remove the key",
+                       "the port of the Memories Server does not accept the key `%s`", key);
 }
 
 /* If the replicas' port led to the gateways, these would send each other their clients. */
@@ -156,14 +159,15 @@ static int32_t check_for_primary(const struct spec *spec, json_object *asked, co
 {
     const char *key = find_protocol_key(asked);
     if (key)
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave it out",
-                           "a port that follows the primary takes no `%s`", key);
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove the key",
+                           "a port that routes to the primary does not accept the key `%s`", key);
     if (!balancer_is_direct(spec) || outer_port(asked) != offer->port)
         return MEMORIES_OK;
     const char *hint =
         plugin_format(spec->call, "choose another port: {port: %d, to: %d}", offer->primary->direct_port, offer->port);
     return plugin_fail(spec->call, MEMORIES_INVALID, where, hint,
-                       "this provider's balancer listens on the nodes, where the replicas need port %d", offer->port);
+                       "this provider's load balancer listens on the nodes, where the replicas already use port %d",
+                       offer->port);
 }
 
 static int32_t check_port(const struct planner *planner, json_object *asked, const char *where)
@@ -173,7 +177,7 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     int port = outer_port(asked);
     if (belongs_to_sites(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "leave it out, since sites need no entry here; or choose another port",
+                           "remove the entry, because sites need no entry in this list, or choose another port",
                            "port %d belongs to %s", port, sites_where(planner->spec));
     if (!offer)
         return balancer_refuse_port(call, planner->options, where, inner_port(asked));
@@ -184,13 +188,16 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     int last = spec_inner_port(planner->spec, RESERVED_PORT_LAST);
     if (port >= first && port <= last)
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another port",
-                           "memories itself needs the ports %d to %d", first, last);
+                           "the ports %d to %d are reserved for memories", first, last);
     if (port != offer->port && balancer_find_offer(planner->options, port) && !balancer_takes(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another port",
-                           "port %d would lead to %d, but another program has it on the nodes", port, offer->port);
+                           "port %d can't be forwarded to port %d, because another program already uses the first "
+                           "port on the nodes",
+                           port, offer->port);
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, WHERE, "list those that need the balancer in " WHERE ".ports",
-                           "a balancer takes at most %d ports", GATEWAY_ROUTES_MAX);
+        return plugin_fail(call, MEMORIES_INVALID, WHERE,
+                           "list only the ports that need the load balancer in " WHERE ".ports",
+                           "a load balancer supports at most %d ports", GATEWAY_ROUTES_MAX);
     if (offer->primary)
         return check_for_primary(planner->spec, asked, offer, where);
     return offer->is_server ? check_for_server(call, asked, where) : MEMORIES_OK;
@@ -346,15 +353,16 @@ static int32_t check_site_port(const struct planner *planner, int port)
 {
     const struct spec *spec = planner->spec;
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
-        return plugin_fail(spec->call, MEMORIES_INVALID, WHERE, "list those that need the balancer in " WHERE ".ports",
-                           "a balancer takes at most %d ports, of which the sites need two", GATEWAY_ROUTES_MAX);
+        return plugin_fail(
+            spec->call, MEMORIES_INVALID, WHERE, "list only the ports that need the load balancer in " WHERE ".ports",
+            "a load balancer supports at most %d ports, and the sites need two of them", GATEWAY_ROUTES_MAX);
     if (!balancer_find_offer(planner->options, port))
         return MEMORIES_OK;
     bool is_in_the_way = planner->options->shares_ports && balancer_is_direct(spec) && !balancer_is_always_direct(spec);
     if (is_in_the_way || !balancer_takes(spec, port))
         return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
-                           "give the program another port, such as 8080, and let a site lead there",
-                           "sites need port %d, but a program of the deployment has it", port);
+                           "move the program to another port, such as 8080, and route a site to that port",
+                           "the sites need port %d, but a program of the deployment already uses that port", port);
     return MEMORIES_OK;
 }
 
@@ -370,7 +378,7 @@ static int32_t check_site_sources(struct spec *spec, json_object *sources)
         AUTO_JSON json_object *own = find_sources(spec, SITE_HTTPS_PORT, target_of_site(spec, i));
         if (!spec->failed && !(json_has_strings(own, sources) && json_has_strings(sources, own)))
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.security.rules",
-                               "say who may reach all sites, by a rule for port 443",
+                               "add a rule for port 443 that specifies who may reach all sites",
                                "the ports %d and %d are open to different sources, but their sites share port 443",
                                target_of_site(spec, 0), target_of_site(spec, i));
     }
@@ -390,8 +398,8 @@ static int32_t choose_routed_port(struct planner *planner, int port, int *chosen
     struct spec *spec = planner->spec;
     *chosen = spec_use_inner_port(spec, port == SITE_HTTPS_PORT ? ROUTED_HTTPS_PORT : ROUTED_HTTP_PORT);
     if (balancer_find_offer(planner->options, *chosen) || json_find_int(planner->ports, "port", *chosen))
-        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "choose another port in its place",
-                           "sites need port %d, but the deployment uses it", *chosen);
+        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "use a different port instead",
+                           "the sites need port %d, but the deployment already uses that port", *chosen);
     spec->failed |= json_set_bool(json_get(spec->document, "load_balancer"), "shared", true) ||
                     json_set_bool(json_ensure_object(planner->settings, "sites"), "accept_proxy", true);
     return MEMORIES_OK;
@@ -423,8 +431,8 @@ static int32_t add_sites(struct planner *planner)
     for (size_t i = 0; i < json_count(sites_of(spec->document)); i++) {
         const struct balancer_offer *offer = balancer_find_offer(planner->options, target_of_site(spec, i));
         if (offer && offer->primary)
-            return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "leave it out",
-                               "a site needs HTTP, which port %d does not speak", offer->port);
+            return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "remove the key",
+                               "a site requires an HTTP port, but port %d does not use HTTP", offer->port);
     }
     int32_t code = add_site_port(planner, SITE_HTTP_PORT);
     if (code || (code = add_site_port(planner, SITE_HTTPS_PORT)))
@@ -446,8 +454,8 @@ static int32_t add_unlisted_port(struct planner *planner, const struct balancer_
         return MEMORIES_OK;
     if (has_site && !offer->is_server)
         spec_warn(spec,
-                  "beside its site, port %d is balanced as it is, without TLS: network.load_balancer.ports lists those "
-                  "that should be, and may be []",
+                  "the load balancer also forwards port %d directly, without TLS, in addition to its site; list the "
+                  "ports to forward in network.load_balancer.ports, or set that key to []",
                   offer->port);
     int port = offer->primary && balancer_is_direct(spec) ? offer->primary->direct_port : offer->port;
     AUTO_JSON json_object *asked = json_build(JSON_INT("port", port), JSON_INT("to", offer->port));
@@ -460,8 +468,9 @@ static int32_t add_ports(struct planner *planner)
     json_object *listed = json_get_array(asked_of(spec), "ports");
     bool has_sites = sites_are_wanted(spec);
     if (listed && !json_count(listed) && !has_sites)
-        return plugin_fail(spec->call, MEMORIES_INVALID, WHERE ".ports", "list a port, or leave the key out for all",
-                           "the balancer has neither a port nor a site");
+        return plugin_fail(spec->call, MEMORIES_INVALID, WHERE ".ports",
+                           "list at least one port, or remove the key to forward all ports",
+                           "the load balancer has no ports and no sites");
     int32_t code = has_sites ? sites_read(spec, planner->options) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(listed); i++)
         code = add_port(planner, json_at(listed, i), plugin_format(spec->call, WHERE ".ports[%zu]", i));
@@ -514,8 +523,8 @@ int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const stru
         return code;
     if (!options->offer_count)
         return plugin_fail(spec->call, MEMORIES_INVALID, balancer_is_asked_for(spec) ? WHERE : sites_where(spec),
-                           "leave it out, or name the ports of your programs",
-                           "the deployment has no TCP port that a %s could take",
+                           "remove this key, or declare the ports of your programs",
+                           "the deployment has no TCP port that a %s could forward to",
                            balancer_is_asked_for(spec) ? "balancer" : "site");
     AUTO_JSON json_object *settings = json_object_new_object();
     json_object *document = add_document(spec);

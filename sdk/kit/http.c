@@ -68,7 +68,7 @@ int32_t http_send_all(struct memories_call *call, const struct memories_http_req
 const char *http_problem(struct memories_call *call, const struct memories_http_response *response)
 {
     if (response->status == 0)
-        return response->error ? response->error : "no answer";
+        return response->error ? response->error : "no response";
     AUTO_JSON json_object *body = json_tokener_parse(response->body ? response->body : "");
     const char *said = json_get_string(body, "error");
     said = said ? said : json_get_string(body, "message"); /* as the Docker Engine words it */

@@ -138,7 +138,7 @@ static void set_message(struct memories_call *call, struct memories_error_detail
     if (detail->message && !lacks_memory)
         return;
     *detail = make_detail(MEMORIES_NO_MEMORY, NULL, NULL);
-    detail->message = "memory ran out";
+    detail->message = "out of memory";
 }
 
 static struct memories_error_detail make_errno_detail(int number, const char *where, const char *hint)
@@ -170,7 +170,7 @@ int32_t plugin_fail_errno(struct memories_call *call, int number, const char *wh
 
 int32_t plugin_no_memory(struct memories_call *call)
 {
-    return plugin_fail(call, MEMORIES_NO_MEMORY, NULL, NULL, "memory ran out");
+    return plugin_fail(call, MEMORIES_NO_MEMORY, NULL, NULL, "out of memory");
 }
 
 int32_t plugin_operation_fail(struct memories_call *call, size_t index, int32_t code, const char *where,
@@ -206,12 +206,13 @@ json_object *plugin_parse(struct memories_call *call, const char *text, const ch
     if (failed == ENOMEM)
         plugin_no_memory(call);
     else if (failed)
-        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not JSON: %s", name, syntax.reason);
+        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not valid JSON: %s", name, syntax.reason);
     else if (!json_object_is_type(document, json_type_object))
         plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not a JSON object", name);
     else if (version > DOCUMENT_VERSION)
         plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, "use a newer version of this plugin",
-                    "the %s has version %lld, this plugin knows up to %d", name, (long long)version, DOCUMENT_VERSION);
+                    "the %s has version %lld, but this plugin supports only versions up to %d", name,
+                    (long long)version, DOCUMENT_VERSION);
     else
         return STEAL(document);
     return NULL;
@@ -230,6 +231,6 @@ int32_t plugin_operation_result(struct memories_call *call, size_t index, uint32
     AUTO_JSON json_object *owned = outputs;
     AUTO_FREE char *text = owned ? json_write(owned, JSON_C_TO_STRING_PLAIN) : NULL;
     if (owned && !text)
-        return plugin_operation_fail(call, index, MEMORIES_NO_MEMORY, NULL, NULL, "memory ran out");
+        return plugin_operation_fail(call, index, MEMORIES_NO_MEMORY, NULL, NULL, "out of memory");
     return plugin_host->operation_result(call, index, state, text, poll_after_ms);
 }

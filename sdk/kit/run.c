@@ -21,7 +21,8 @@ int32_t plugin_run(struct memories_call *call, const struct memories_command *co
 {
     if (!MEMORIES_HAS(plugin_host, memories_host, run))
         return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, "install a newer version of memories",
-                           "the plugin needs plugin ABI 1.3 to run commands, and this memories has 1.%u",
+                           "the plugin requires plugin ABI 1.3 to run commands, but this version of memories "
+                           "provides 1.%u",
                            plugin_host->abi_minor);
     const struct memories_command **list = plugin_allocate(call, (count + 1) * sizeof *list);
     /* A word that could not be made would end its command early. */
@@ -37,7 +38,7 @@ const char *plugin_run_problem(struct memories_call *call, const struct memories
     if (!result->exit_code)
         return NULL;
     if (result->exit_code < 0)
-        return result->error ? result->error : "it has no exit code";
+        return result->error ? result->error : "the command returned no exit code";
     const char *end = strchr(result->messages, '\0');
     while (end > result->messages && strchr(" \t\r\n", end[-1]))
         end--;
@@ -46,5 +47,5 @@ const char *plugin_run_problem(struct memories_call *call, const struct memories
         line--;
     const char *text =
         plugin_format(call, "exit code %d%s%.*s", result->exit_code, line < end ? ": " : "", (int)(end - line), line);
-    return text ? text : "it has failed";
+    return text ? text : "the command failed";
 }

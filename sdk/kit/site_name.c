@@ -63,7 +63,7 @@ static int32_t refuse_list(const struct reading *reading, const char *text)
 static int32_t refuse_address(const struct reading *reading)
 {
     return refuse(reading, EXAMPLE_HINT "; config.network.load_balancer.ports serves a port without a name",
-                  "it is an address");
+                  "it is an IP address");
 }
 
 static int32_t check_bare(const struct reading *reading, const char *text)
@@ -76,15 +76,20 @@ static int32_t check_bare(const struct reading *reading, const char *text)
     if (*host == '[' || inet_pton(AF_INET6, host, &(struct in6_addr){ 0 }) == 1)
         return refuse_address(reading);
     if (!length)
-        return refuse(reading, EXAMPLE_HINT, "it has no host");
+        return refuse(reading, EXAMPLE_HINT, "it contains no host name");
     if (host == text && !host[length])
         return MEMORIES_OK;
     bool has_port = host[length] == ':';
-    const char *ports = has_port ? "; a site is at the ports 80 and 443, and its `to` names the program's port" : "";
+    const char *ports = has_port ? "; a site always uses the ports 80 and 443, and its key `to` specifies the "
+                                   "program's port"
+                                 : "";
     const char *hint =
         path && path[1] ? plugin_format(call, "write sites: [{names: [%.*s], path: %s}]%s", length, host, path, ports)
                         : plugin_format(call, "write %.*s%s", length, host, ports);
-    return refuse(reading, hint, host != text ? "it has a scheme" : has_port ? "it has a port" : "it has a path");
+    return refuse(reading, hint,
+                  host != text ? "it contains a URL scheme"
+                  : has_port   ? "it contains a port"
+                               : "it contains a path");
 }
 
 /* ---- The name ---- */
@@ -104,12 +109,14 @@ static int32_t encode(const struct reading *reading, char **name)
     if (!library || !(look_up = (__typeof__(look_up))dlsym(library, "idn2_lookup_u8")) ||
         !(explain = (__typeof__(explain))dlsym(library, "idn2_strerror")))
         return plugin_fail(reading->call, MEMORIES_FAILED, reading->where,
-                           "install it (apt-get install libidn2-0), or write the name in its form with xn--",
+                           "install the library (apt-get install libidn2-0), or write the name in its Punycode form "
+                           "(xn--)",
                            "can't load " IDN2_LIBRARY ", which the international name \"%s\" needs", reading->typed);
     AUTO_FREE uint8_t *ascii = NULL;
     int failure = look_up((const uint8_t *)*name, &ascii, IDN2_NONTRANSITIONAL);
     if (failure)
-        return refuse(reading, "write it in its form with xn--, as your registrar shows it", explain(failure));
+        return refuse(reading, "write the name in its Punycode form (xn--), as your registrar shows it",
+                      explain(failure));
     *name = plugin_copy(reading->call, (const char *)ascii);
     return *name ? MEMORIES_OK : plugin_no_memory(reading->call);
 }
@@ -117,14 +124,14 @@ static int32_t encode(const struct reading *reading, char **name)
 static const char *label_problem(const char *label, size_t length)
 {
     if (!length)
-        return "a part of it is empty";
+        return "one of its labels is empty";
     if (length > LABEL_BYTES_MAX)
-        return "a part of it has more than " MEMORIES_STRINGIFY(LABEL_BYTES_MAX) " characters";
+        return "one of its labels has more than " MEMORIES_STRINGIFY(LABEL_BYTES_MAX) " characters";
     if (memchr(label, '*', length))
-        return "only its whole first part can be a wildcard";
+        return "a wildcard must be the entire first label";
     if (strspn(label, "abcdefghijklmnopqrstuvwxyz-" DIGITS) < length)
-        return "it has other characters than letters, digits, hyphens and dots";
-    return *label == '-' || label[length - 1] == '-' ? "a part of it begins or ends with a hyphen" : NULL;
+        return "it contains characters other than letters, digits, hyphens and dots";
+    return *label == '-' || label[length - 1] == '-' ? "one of its labels begins or ends with a hyphen" : NULL;
 }
 
 static int32_t check_labels(const struct reading *reading, const char *name)

@@ -12,8 +12,9 @@
 
 #define PRODUCTION "https://acme-v02.api.letsencrypt.org/directory"
 #define STAGING "https://acme-staging-v02.api.letsencrypt.org/directory"
-#define OTHERWISE \
-    "; or give each site a `certificate`, or name a private authority with config.network.acme.directory and root"
+#define OTHERWISE                                                                             \
+    "; or give each site a `certificate`, or configure a private certificate authority with " \
+    "config.network.acme.directory and root"
 
 static json_object *asked_of(const struct spec *spec)
 {
@@ -84,7 +85,7 @@ static int32_t check_reach(struct spec *spec)
     json_object *balancer = json_get(spec->document, "load_balancer"), *ports = json_get_array(balancer, "ports");
     if (json_get_bool(balancer, "internal", false))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.load_balancer.internal",
-                           "leave it out" OTHERWISE,
+                           "remove this key" OTHERWISE,
                            "a public certificate authority can't reach an internal load balancer");
     if (balancer_is_direct(spec) && !spec->public_ip)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.public_ip",
@@ -95,8 +96,9 @@ static int32_t check_reach(struct spec *spec)
             !json_has_string(json_get(port, "source_ranges"), SPEC_ANYWHERE))
             return plugin_fail(
                 spec->call, MEMORIES_INVALID, "config.network.security.rules",
-                "open port 80, which only answers the authority and redirects, to " SPEC_ANYWHERE OTHERWISE,
-                "a rule closes port 80, at which a public certificate authority asks from anywhere");
+                "open port 80, which serves only certificate challenges and redirects, to " SPEC_ANYWHERE OTHERWISE,
+                "a firewall rule restricts port 80, but a public certificate authority must reach that port from any "
+                "address");
     return MEMORIES_OK;
 }
 
@@ -105,8 +107,9 @@ static int32_t check_names(struct spec *spec, json_object *names)
     json_each_string(names, name)
         if (!strchr(name, '.'))
             return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
-                               "write the whole name, such as shop.example.org" OTHERWISE,
-                               "a public certificate authority takes no name without a dot, such as \"%s\"", name);
+                               "write the fully qualified name, such as shop.example.org" OTHERWISE,
+                               "a public certificate authority does not accept a name without a dot, such as \"%s\"",
+                               name);
     return MEMORIES_OK;
 }
 
@@ -143,11 +146,13 @@ static void tell_terms(struct spec *spec)
                   "(https://letsencrypt.org/repository/)",
                   strcmp(directory_of(spec), STAGING) ? "" : "'s staging service, which browsers do not trust");
     else
-        spec_warn(spec, "certificates are ordered from %s: by deploying you accept that authority's terms of service",
+        spec_warn(spec,
+                  "certificates are ordered from %s: by deploying you accept the terms of service of that "
+                  "certificate authority",
                   directory_of(spec));
     if (is_public(spec) && json_get_bool(spec->request, "on_this_machine", false))
-        spec_warn(spec, "the deployment's address is private to this machine: a public certificate authority reaches "
-                        "it only if you forward the ports 80 and 443 to it");
+        spec_warn(spec, "the deployment's address is reachable only from this machine: a public certificate "
+                        "authority can reach it only if you forward the ports 80 and 443 to it");
 }
 
 /* ---- The gateways' settings ---- */

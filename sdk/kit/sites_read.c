@@ -62,16 +62,16 @@ static int32_t read_port(const struct reader *reader, json_object *asked, json_o
     const struct balancer_offer *offer = balancer_find_offer(options, port);
     if (!port)
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           plugin_format(call, "say which one it leads to, as in sites: [{names: [%s], to: %d}]",
+                           plugin_format(call, "specify the site's target port, as in sites: [{names: [%s], to: %d}]",
                                          json_string_at(json_get(site, "names"), 0), options->offers[0].port),
-                           "the site names no port, and the deployment has %zu", options->offer_count);
+                           "the site specifies no target port, and the deployment has %zu ports", options->offer_count);
     if (!offer)
         return balancer_refuse_port(call, options, where, port);
     static const char *const keys[] = { "path", "check", "proxy_protocol" };
     for (size_t i = 0; offer->is_server && i < ARRAY_COUNT(keys); i++)
         if (json_get(site, keys[i]))
-            return plugin_fail(call, MEMORIES_INVALID, where, "leave it out",
-                               "a site of the Memories Server takes no `%s`", keys[i]);
+            return plugin_fail(call, MEMORIES_INVALID, where, "remove the key",
+                               "a site of the Memories Server does not accept the key `%s`", keys[i]);
     reader->spec->failed |= json_set_int(site, "to", port);
     return MEMORIES_OK;
 }
@@ -90,12 +90,13 @@ static int32_t check_repetition(const struct reader *reader, json_object *site, 
         if (json_equal(json_get(other, "path"), json_get(site, "path")))
             return plugin_fail(call, MEMORIES_INVALID, where,
                                !i && asked_for(reader->spec, "domain")
-                                   ? "list it once: `domain` is short for a site, so leave that key out"
-                                   : "list it once, or in sites with different paths",
+                                   ? "list the name only once: `domain` is shorthand for a site, so remove that key"
+                                   : "list the name only once, or in sites with different paths",
                                "%s%s is listed twice", name, path ? path : "");
         if (!json_equal(json_get(other, "certificate"), json_get(site, "certificate")))
-            return plugin_fail(call, MEMORIES_INVALID, where, "give all its sites the same `certificate`, or none",
-                               "%s has another certificate in an earlier site", name);
+            return plugin_fail(call, MEMORIES_INVALID, where,
+                               "give all sites with this name the same `certificate`, or none",
+                               "%s has a different certificate in an earlier site", name);
     }
     return MEMORIES_OK;
 }
@@ -110,13 +111,13 @@ static int32_t read_name(struct reader *reader, json_object *site, const char *t
     if (*name == '*' && !json_get(site, "certificate"))
         return plugin_fail(call, MEMORIES_INVALID, where,
                            plugin_format(call,
-                                         "list each name, or bring your own: sites: [{names: [\"%s\"], certificate: "
-                                         "\"secret:NAME\"}]",
+                                         "list each name, or supply your own certificate: sites: "
+                                         "[{names: [\"%s\"], certificate: \"secret:NAME\"}]",
                                          name),
                            "no certificate can be ordered for the wildcard %s", name);
     if (++reader->name_count > GATEWAY_NAMES_MAX)
         return plugin_fail(call, MEMORIES_INVALID, where, "use a wildcard, or several deployments",
-                           "the sites can have at most %d names in all", GATEWAY_NAMES_MAX);
+                           "the sites can have at most %d names in total", GATEWAY_NAMES_MAX);
     return json_add_string(json_ensure_array(site, "names"), name) ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
@@ -136,11 +137,12 @@ static int32_t read_redirect(struct spec *spec, json_object *site, const char *w
         return code;
     AUTO_JSON json_object *names = json_ref(json_get(site, "names"));
     if (*target == '*')
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "write the one name at which visitors shall arrive",
-                           "a redirect can't lead to the wildcard %s", target);
+        return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                           "specify the single host name that visitors should be redirected to",
+                           "the target of a redirect can't be the wildcard %s", target);
     if (json_count(names) == 1 && json_has_string(names, target))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add the names that shall lead there to `names`",
-                           "the site has no other name than %s, so nothing is redirected", target);
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add the names that should be redirected to `names`",
+                           "%s is the site's only name, so nothing is redirected", target);
     json_object *ordered = json_set_new_array(site, "names");
     spec->failed |= (json_has_string(names, target) && json_add_string(ordered, target)) ||
                     json_add_missing(ordered, names) || json_set_string(site, "redirect_to", target);
@@ -188,8 +190,9 @@ static int32_t settle_redirects(struct spec *spec)
         const char *name = find_loop(spec, json_get_string(json_at(sites, i % count), "redirect_to"), path ? path : "");
         if (name)
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                               "list the name that shall serve in a site whose redirect_to is that name, or absent",
-                               "the redirects make a loop: %s%s leads back to itself", name, path ? path : "");
+                               "list the name that should serve the content in a site whose redirect_to is that name "
+                               "or is not set",
+                               "the redirects form a loop: %s%s redirects back to itself", name, path ? path : "");
     }
     for (size_t i = 0; count--;) /* those that only redirect go to the end */
         if (site_only_redirects(json_at(sites, i)))
@@ -209,7 +212,7 @@ static int32_t read_path(struct spec *spec, const char *typed, json_object *site
         return plugin_no_memory(spec->call);
     if (strstr(path, "//") || strstr(path, "/./") || strstr(path, "/../"))
         return plugin_fail(spec->call, MEMORIES_INVALID, where, "write a path such as /api",
-                           "the path %s has a segment that is empty or only dots", typed);
+                           "the path %s contains a segment that is empty or consists only of dots", typed);
     path[strlen(path) - 1] = '\0';
     if (*path)
         spec->failed |= json_set_string(site, "path", path);
@@ -245,7 +248,7 @@ int32_t sites_read(struct spec *spec, const struct balancer_options *options)
     json_object *domain = asked_for(spec, "domain"), *listed = asked_for(spec, "sites");
     if (json_count(listed) + (domain != NULL) > GATEWAY_SITES_MAX)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                           "list the names that lead to the same port in one site",
+                           "combine the names that route to the same port into one site",
                            "a deployment can have at most %d sites", GATEWAY_SITES_MAX);
     int32_t code = domain ? read_domain(&reader, json_object_get_string(domain)) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(listed); i++)

@@ -20,7 +20,8 @@ int32_t spec_begin(struct spec *spec, struct memories_call *call, const char *re
     spec->config = json_get_object(spec->request, "config");
     spec->deployment = json_get_string(spec->request, "deployment");
     if (!spec->deployment)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of plan names no deployment");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the request for the slot plan specifies no deployment");
     spec->document = json_object_new_object();
     spec->failed |= json_fill(spec->document, JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("topology", topology));
     spec->failed |= json_set(spec->document, "network", NULL); /* keeps the place: documents are read by people too */
@@ -167,7 +168,7 @@ int32_t spec_finish(struct spec *spec)
     balancer_introduce_peers(spec);
     if (json_get(json_get(spec->config, "network"), "acme") &&
         !json_get(json_get(spec->document, "load_balancer"), "acme"))
-        spec_warn(spec, "network.acme has no effect: no name of network.domain or network.sites needs a certificate");
+        spec_warn(spec, "network.acme has no effect: no name in network.domain or network.sites needs a certificate");
     spec->failed |= copy_member(spec->document, "monitoring", spec->config, NULL);
     spec->failed |= copy_member(spec->document, "logging", spec->config, NULL);
     spec->failed |= json_set(spec->document, "warnings", json_ref(spec->warnings));

@@ -45,18 +45,19 @@ static int32_t add_subnets(struct spec *spec, json_object *network, json_object 
     bool any = public_subnet || private_subnet;
     if (!any && (json_get(asked, "public") || json_get(asked, "private")))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.subnets",
-                           "enable one of them, or leave config.network.subnets out", "no subnet is enabled");
+                           "enable the public or the private subnet, or remove config.network.subnets",
+                           "no subnet is enabled");
     bool has_public = public_subnet || !any;
     spec->public_ip = json_get_bool(network, "public_ip", has_public);
     if (spec->public_ip && !has_public)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.public_ip",
                            "enable config.network.subnets.public, or set public_ip to false",
-                           "public addresses need a public subnet, and only the private one is enabled");
+                           "public addresses require a public subnet, but only the private subnet is enabled");
     spec->static_ips = json_get_bool(network, "static_ips", spec->public_ip && is_named_in_dns(spec));
     if (spec->static_ips && !spec->public_ip)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.static_ips",
-                           "leave it out: private addresses stay the same without it",
-                           "the nodes have no public addresses that could be static");
+                           "remove this key: private addresses stay the same without it",
+                           "static addresses require public addresses, but the nodes have none");
     const char *name = json_get_string(network, "subnet_name");
     name = name ? name
                 : plugin_short_name(spec->call, plugin_format(spec->call, "%s-subnet", network_name), NAME_LENGTH_MAX);
@@ -287,8 +288,8 @@ int32_t spec_network(struct spec *spec, const struct spec_opening *openings, siz
     if (json_get(network, "operators") && !json_get(spec->document, "operators"))
         spec_warn(spec, "network.operators has no effect: %s",
                   ARRAY_FIND(openings, count, source, SPEC_OPERATORS) || json_get(spec->document, "login_key")
-                      ? "rules of network.security name the ports by which nodes are managed"
-                      : "this topology manages its nodes by no port of theirs");
+                      ? "rules in network.security already cover the ports that are used to manage the nodes"
+                      : "this topology uses no port on its nodes to manage them");
     add_placement(spec, network, document);
     return MEMORIES_OK;
 }

@@ -83,7 +83,7 @@ static void await_route(struct http_router *router, const char *address, const a
 
 static char *explain_route(struct http_router *router, const char *address, int port, int *error_number)
 {
-    return strdup("the node is invented, because the request has no `nodes`");
+    return strdup("a placeholder node is used, because the request has no `nodes`");
 }
 
 /* ---- The command line -------------------------------------------------------------------------------------------- */
@@ -103,7 +103,8 @@ static json_object *read_given(const struct tool_request *request, memories_erro
         return STEAL(given);
 
     error_set(error, MEMORIES_INVALID, "the request is not a JSON object");
-    error_hint(error, "give an object with the members that differ from the defaults, which --print-request shows");
+    error_hint(error, "pass an object with the fields that differ from the defaults; --print-request shows the "
+                      "defaults");
     return NULL;
 }
 
@@ -118,7 +119,7 @@ static int read_deployment(struct caller *caller, memories_error **error)
         return 0;
 
     return error_with_hint(error, MEMORIES_INVALID, "use lower-case letters, digits, - and _",
-                           "`deployment` in the request: \"%s\" is not the id of a deployment", id);
+                           "`deployment` in the request: \"%s\" is not a valid deployment id", id);
 }
 
 static bool is_callable(const struct plugin *plugin, const struct slot *slot)
@@ -174,7 +175,7 @@ static char *make_state_dir(const char *given, memories_error **error)
 
     char *absolute = given || mkdtemp(path) ? realpath(path, NULL) : NULL;
     if (!absolute)
-        error_set_errno(error, errno, "can't make the state directory %s", path);
+        error_set_errno(error, errno, "can't create the state directory %s", path);
     return absolute;
 }
 
@@ -326,7 +327,7 @@ int tool_call(const struct tool_request *request)
     if (!file) {
         memories_error *error = NULL;
         error_set_errno(&error, errno, "can't call %s", request->arguments[0]);
-        error_hint(&error, "call takes a file; `memories-plugin doctor NAME` tells where a plugin is");
+        error_hint(&error, "call requires the path of a plugin file; `memories-plugin doctor NAME` shows the path");
         return tool_report(request, error);
     }
 

@@ -161,7 +161,7 @@ int caller_find_outputs(struct caller *caller, const char *key, json_object **ou
 static int refuse_key(const struct caller *caller, const char *key, memories_error **error)
 {
     AUTO_FREE char *keys = json_join(caller->resources, "key", ", ", SIZE_MAX);
-    error_set(error, MEMORIES_INVALID, "`lower` gives no resource with the key \"%s\"", key);
+    error_set(error, MEMORIES_INVALID, "`lower` returns no resource with the key \"%s\"", key);
     error_hint(error, "give the operation's `type` too, or use one of these keys: %s", keys ? keys : "");
     return MEMORIES_INVALID;
 }
@@ -175,8 +175,9 @@ static int add_outputs(struct caller *caller, json_object *operation, memories_e
 
     if (!outputs && !text_equals(caller->slot, "destroy"))
         return error_with_hint(error, MEMORIES_NOT_FOUND,
-                               "call create first, with the same --state-dir; or give its `outputs`",
-                               "slot %s needs the outputs of %s, which is absent", caller->slot, key);
+                               "call create first, with the same --state-dir, or add the resource's `outputs` to the "
+                               "request",
+                               "slot %s requires the outputs of %s, which does not exist", caller->slot, key);
     return json_set_optional_ref(operation, "outputs", outputs) ? error_no_memory(error) : 0;
 }
 
@@ -199,7 +200,8 @@ static int complete_from_resource(struct caller *caller, json_object *operation,
         return MEMORIES_FAILED;
     if (absent && (is_create || text_equals(caller->slot, "update")))
         return error_with_hint(error, MEMORIES_NOT_FOUND,
-                               "create that first, with the same --state-dir; or give the `inputs`",
+                               "create that resource first, with the same --state-dir, or add the `inputs` to the "
+                               "request",
                                "the inputs of %s refer to %s, which has no outputs", key, absent);
 
     if (is_create || text_equals(caller->slot, "read") || json_get(operation, "outputs"))
@@ -283,7 +285,7 @@ static json_object *given_batches(json_object *operations, memories_error **erro
     }
     if (!is_valid) {
         error_with_hint(error, MEMORIES_INVALID, "write it like {\"operations\": [{\"key\": \"node/node1\"}]}",
-                        "`operations` has to be a list of objects whose `key`, and any `type`, is a text");
+                        "`operations` must be a list of objects in which `key` and the optional `type` are strings");
         return NULL;
     }
 

@@ -18,8 +18,8 @@ static int require_id(const struct caller *caller, memories_error **error)
     if (!needs_id || json_get_string(caller->given, "id"))
         return 0;
 
-    return error_with_hint(error, MEMORIES_INVALID, "take it from `list`, and add --request '{\"id\": \"ID\"}'",
-                           "the request of %s needs a machine's `id`, as a string", caller->slot);
+    return error_with_hint(error, MEMORIES_INVALID, "get the id from `list`, and add --request '{\"id\": \"ID\"}'",
+                           "the request for %s requires a machine's `id`, as a string", caller->slot);
 }
 
 /* New reference; NULL: no memory. */

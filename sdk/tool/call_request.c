@@ -21,7 +21,7 @@ int caller_blame(const struct caller *caller, const char *slot, memories_error *
 {
     int code = error_move(error, problem);
     memories_error *context = NULL;
-    error_set(&context, code, "slot %s was not called: %s, which it needs first, has failed", caller->slot, slot);
+    error_set(&context, code, "slot %s was not called, because its prerequisite %s failed", caller->slot, slot);
     error_chain(error, context);
     return code;
 }
@@ -62,7 +62,7 @@ static json_object *ask(struct caller *caller, const char *slot, json_object *re
     memories_error *problem = NULL;
     call_instance_document(caller->plugin, &caller->environment, slot, caller->instance, owned, &result, &problem);
     if (!problem && !result)
-        error_set(&problem, MEMORIES_INTERNAL, "slot %s gave no result", slot);
+        error_set(&problem, MEMORIES_INTERNAL, "slot %s returned no result", slot);
 
     if (problem)
         caller_blame(caller, slot, problem, error);
@@ -79,8 +79,8 @@ static int require_nodes(json_object *spec, memories_error **error)
     if (is_valid)
         return 0;
 
-    return error_with_hint(error, MEMORIES_INVALID, "documents.md describes a spec",
-                           "the spec's `nodes` have to be a list of objects with a `name`");
+    return error_with_hint(error, MEMORIES_INVALID, "docs/sdk/documents.md describes the format of a spec",
+                           "the spec's `nodes` must be a list of objects with a `name`");
 }
 
 /* ---- Providers --------------------------------------------------------------------------------------------------- */
@@ -116,7 +116,7 @@ static json_object *choose_again(struct caller *caller, memories_error **error)
     AUTO_JSON json_object *answer = ask(caller, "prepare", request_with(caller, planned_spec(caller), previous), error);
     json_object *choices = json_get_object(answer, "choices");
     if (!choices) {
-        error_set(error, MEMORIES_INTERNAL, "slot prepare gave no choices");
+        error_set(error, MEMORIES_INTERNAL, "slot prepare returned no choices");
         return NULL;
     }
 
@@ -236,8 +236,9 @@ static int add_first_node(struct caller *caller, json_object *request, memories_
     if (node && caller_find_outputs(caller, json_get_string(node, "key"), &outputs, error))
         return MEMORIES_FAILED;
     if (!outputs)
-        return error_with_hint(error, MEMORIES_NOT_FOUND, "call create first, or give the member `resource`",
-                               "slot %s needs a node, and none exists", caller->slot);
+        return error_with_hint(error, MEMORIES_NOT_FOUND,
+                               "call create first, or add the field `resource` to the request",
+                               "slot %s requires a node, but no node exists", caller->slot);
 
     int failed = json_fill(request, JSON_OBJECT("resource", JSON_REF("name", json_get(node, "node")),
                                                 JSON_REF("key", json_get(node, "key")), JSON_TEXT("state", "ready"),

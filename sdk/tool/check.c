@@ -239,11 +239,11 @@ int tool_check(const struct tool_request *request)
                                      .read = request->values[TOOL_OPTION_READ],
                                      .change = request->values[TOOL_OPTION_CHANGE] };
     if (!options.write != !options.read)
-        return tool_report_usage(request, "--write and --read need each other");
+        return tool_report_usage(request, "--write and --read must be used together");
     if (!options.is_live && (options.write || options.change))
-        return tool_report_usage(request, "--write, --read and --change need --live");
+        return tool_report_usage(request, "--write, --read and --change require --live");
     if (tool_has(request, TOOL_OPTION_JSON) && tool_has(request, TOOL_OPTION_TAP))
-        return tool_report_usage(request, "--json and --tap exclude each other");
+        return tool_report_usage(request, "--json and --tap can't be used together");
     int code = read_timeout(request, &options.timeout_ms);
     if (code)
         return code;

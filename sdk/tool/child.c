@@ -173,7 +173,7 @@ int child_fork(child_work *work, void *data, uint32_t timeout_ms, struct child_e
     child.pid = count == PIPE_COUNT ? fork() : -1;
     if (child.pid == 0)
         be_child(parent, work, data, to);
-    int failed = child.pid < 0 ? error_set_errno(error, errno, "can't make a child process") : 0;
+    int failed = child.pid < 0 ? error_set_errno(error, errno, "can't create a child process") : 0;
     for (int i = 0; i < count; i++)
         close(to[i]);
     if (!failed)
@@ -194,10 +194,10 @@ void child_end_clear(struct child_end *end)
 char *child_end_text(const struct child_end *end, uint32_t timeout_ms)
 {
     if (end->interrupted)
-        return text_format("it was interrupted");
+        return text_format("the process was interrupted");
     if (end->timed_out)
-        return text_format("it did not end within %u seconds", timeout_ms / 1000);
+        return text_format("the process did not finish within %u seconds", timeout_ms / 1000);
     if (end->signal)
-        return text_format("it was killed by signal %d (%s)", end->signal, strsignal(end->signal));
-    return text_format("it ended the process with exit code %d", end->exit_code);
+        return text_format("the process was killed by signal %d (%s)", end->signal, strsignal(end->signal));
+    return text_format("the process exited with code %d", end->exit_code);
 }

@@ -11,29 +11,31 @@
 #include "sdk/tool/tool.h"
 
 static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
-    [TOOL_OPTION_DIRECTORY] = { "directory", "DIR", "where it is written, instead of KIND-NAME", .letter = 'd' },
+    [TOOL_OPTION_DIRECTORY] = { "directory", "DIR", "the directory to create (default: KIND-NAME)", .letter = 'd' },
     [TOOL_OPTION_CONFIG] = { "config", "FILE", "use this configuration instead of an empty one", .letter = 'c' },
-    [TOOL_OPTION_LANGUAGE] = { "language", "NAME", "c (the default), or for a driver or topology python" },
-    [TOOL_OPTION_LIVE] = { "live", NULL, "also take a topology through its life on real nodes of this machine" },
-    [TOOL_OPTION_WRITE] = { "write", "COMMAND", "with --live: a line for sh that stores $MARK in the deployment" },
-    [TOOL_OPTION_READ] = { "read", "COMMAND", "with --live: a line for sh that prints the stored mark" },
-    [TOOL_OPTION_CHANGE] = { "change", "KEY=VALUE", "with --live: what the update changes" },
-    [TOOL_OPTION_ADDRESS] = { "address", "URL", "check a provider's objects at this place instead of its machines" },
-    [TOOL_OPTION_LOG_IN] = { "log-in", NULL, "a provider's machines are real: look into one" },
+    [TOOL_OPTION_LANGUAGE] = { "language", "NAME",
+                               "the language: c (the default), or python for a driver or topology" },
+    [TOOL_OPTION_LIVE] = { "live", NULL, "also test a topology's whole life cycle on real nodes on this machine" },
+    [TOOL_OPTION_WRITE] = { "write", "COMMAND", "with --live: a shell command that stores $MARK in the deployment" },
+    [TOOL_OPTION_READ] = { "read", "COMMAND", "with --live: a shell command that prints the stored mark" },
+    [TOOL_OPTION_CHANGE] = { "change", "KEY=VALUE", "with --live: the configuration change that the update applies" },
+    [TOOL_OPTION_ADDRESS] = { "address", "URL",
+                              "check a provider's object storage at this address instead of its machines" },
+    [TOOL_OPTION_LOG_IN] = { "log-in", NULL, "the provider creates real machines: log in to one and check it" },
     [TOOL_OPTION_ONLY] = { "only", "CASE[,CASE...]", "run only these cases" },
     [TOOL_OPTION_TIMEOUT] = { "timeout", "SECONDS",
-                              "how long a case, or a step of a live one, may take (default: 60; live: 180)" },
-    [TOOL_OPTION_SKIPS_OK] = { "skips-ok", NULL, "skipped cases don't make it end with exit code 3" },
-    [TOOL_OPTION_TAP] = { "tap", NULL, "print the Test Anything Protocol" },
-    [TOOL_OPTION_REQUEST] = { "request", "JSON", "the request, instead of standard input", .letter = 'r' },
+                              "the time limit for a case, or for a step of a live case (default: 60; live: 180)" },
+    [TOOL_OPTION_SKIPS_OK] = { "skips-ok", NULL, "don't exit with code 3 when cases are skipped" },
+    [TOOL_OPTION_TAP] = { "tap", NULL, "print the results in the Test Anything Protocol (TAP)" },
+    [TOOL_OPTION_REQUEST] = { "request", "JSON", "use this request instead of reading standard input", .letter = 'r' },
     [TOOL_OPTION_PRINT_REQUEST] = { "print-request", NULL, "print the completed request, and don't call the slot" },
     [TOOL_OPTION_STATE_DIR] = { "state-dir", "DIR",
-                                "keep the plugin's files, choices and secrets there, for further calls" },
+                                "keep the plugin's files, choices and secrets in this directory for later calls" },
     [TOOL_OPTION_DEPS] = { "deps", "[=FORM]",
-                           "print only the line by which a package depends on a core that can run it; "
+                           "print only the package dependency on a version of memories that can run the plugin; "
                            "FORM: deb (the default) or rpm" },
-    [TOOL_OPTION_SCHEMA] = { "schema", NULL, "print only the JSON Schema of its configuration" },
-    [TOOL_OPTION_PLUGIN_PATH] = { "plugin-path", "DIR[:DIR...]", "where plugins are looked for" },
+    [TOOL_OPTION_SCHEMA] = { "schema", NULL, "print only the JSON Schema of the plugin's configuration" },
+    [TOOL_OPTION_PLUGIN_PATH] = { "plugin-path", "DIR[:DIR...]", "the directories to search for plugins" },
     [TOOL_OPTION_JSON] = { "json", NULL, "print one JSON document", .letter = 'j' },
     [TOOL_OPTION_HELP] = { "help", NULL, "print this help", .letter = 'h' },
     [TOOL_OPTION_VERSION] = { "version", NULL, "print the version", .letter = 'V' },
@@ -48,7 +50,7 @@ static const struct tool_command tool_commands[] = {
     {
         .name = "new",
         .arguments = "driver|provider|topology NAME",
-        .summary = "Write the project of a new plugin, which builds and works as it is",
+        .summary = "Create a project for a new plugin that builds and works without changes",
         .options = { TOOL_OPTION(DIRECTORY), TOOL_OPTION(LANGUAGE), TOOL_OPTION(HELP) },
         .argument_count = 2,
         .run = tool_new,
@@ -56,8 +58,9 @@ static const struct tool_command tool_commands[] = {
     {
         .name = "check",
         .arguments = "FILE",
-        .summary = "Find out whether a plugin does what it must",
-        .details = "Needs no account: a provider's cases that need one are skipped. Nothing is left behind.",
+        .summary = "Test whether a plugin follows the rules for plugins",
+        .details = "No cloud account is required: provider cases that need an account are skipped. Nothing is left "
+                   "behind.",
         .options = { TOOL_OPTION(CONFIG), TOOL_OPTION(LOG_IN), TOOL_OPTION(LIVE), TOOL_OPTION(WRITE), TOOL_OPTION(READ),
                      TOOL_OPTION(CHANGE), TOOL_OPTION(ADDRESS), TOOL_OPTION(ONLY), TOOL_OPTION(TIMEOUT),
                      TOOL_OPTION(SKIPS_OK), TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(TAP),
@@ -68,10 +71,10 @@ static const struct tool_command tool_commands[] = {
     {
         .name = "call",
         .arguments = "FILE SLOT",
-        .summary = "Run one slot of a plugin, and print its answer",
+        .summary = "Run one slot (function) of a plugin, and print its result",
         .details =
-            "The request is a JSON object, whose missing members get defaults. The call is real: what create makes "
-            "stays until you call destroy.",
+            "The request is a JSON object, and missing fields get default values. The call is real: resources that "
+            "create has created exist until you call destroy.",
         .options = { TOOL_OPTION(CONFIG), TOOL_OPTION(REQUEST), TOOL_OPTION(PRINT_REQUEST), TOOL_OPTION(STATE_DIR),
                      TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
         .argument_count = 2,
@@ -80,7 +83,7 @@ static const struct tool_command tool_commands[] = {
     {
         .name = "dump",
         .arguments = "FILE",
-        .summary = "Tell what a plugin's file is, without running its code",
+        .summary = "Show the metadata of a plugin file without running its code",
         .options = { TOOL_OPTION(DEPS), TOOL_OPTION(SCHEMA), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
         .argument_count = 1,
         .run = tool_dump,
@@ -90,7 +93,8 @@ static const struct tool_command tool_commands[] = {
         .arguments = "NAME|FILE",
         .summary = "Find out why a plugin isn't found or doesn't load",
         .details =
-            "NAME is a plugin's name (local) or its file's (provider-local). FILE is a path with a slash or a dot.",
+            "NAME is the name of a plugin (local) or of its file (provider-local). FILE is a path that contains a "
+            "slash or a dot.",
         .options = { TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
         .argument_count = 1,
         .run = tool_doctor,
@@ -207,7 +211,7 @@ int tool_read(struct tool_request *request, int argc, char **argv)
     }
     int first = optind;
     if (first >= argc)
-        return tool_report_usage(request, "a command is needed");
+        return tool_report_usage(request, "a command is required");
     code = find_command(request, argv[first]);
     return code == GO_ON ? read_command(request, argc - first, argv + first) : code;
 }

@@ -99,8 +99,7 @@ static void examine_in_child(struct examination examination)
         json_replace(&diagnosis->problems, problems);
     } else {
         AUTO_FREE char *ending = child_end_text(&end, LOAD_TIMEOUT_MS);
-        AUTO_FREE char *text =
-            text_format("%s does not survive being loaded: %s", examination.culprit, ending ? ending : "");
+        AUTO_FREE char *text = text_format("loading failed in %s: %s", examination.culprit, ending ? ending : "");
         add_problem(diagnosis, "crash", text, examination.hint);
     }
 }
@@ -131,8 +130,8 @@ static void add_missing_library(struct diagnosis *diagnosis, const char *library
     AUTO_FREE char *message =
         text_format("library %s can't be loaded: %s", library, reason ? reason : "no reason given");
     AUTO_FREE char *hint =
-        text_format("install the package that has it (on Debian, `apt-file search %s` tells its name), "
-                    "or rebuild the plugin with the library that is here",
+        text_format("install the package that contains the library (on Debian, `apt-file search %s` shows its name), "
+                    "or rebuild the plugin with the installed library",
                     library);
     add_problem(diagnosis, "link", message, hint);
 }
@@ -140,10 +139,12 @@ static void add_missing_library(struct diagnosis *diagnosis, const char *library
 static void add_missing_symbol(struct diagnosis *diagnosis, const char *symbol)
 {
     bool ours = !strncmp(symbol, "memories_", 9);
-    AUTO_FREE char *message = text_format("symbol %s is in none of the libraries that it names", symbol);
+    AUTO_FREE char *message =
+        text_format("symbol %s is not defined in any library that the plugin is linked with", symbol);
     add_problem(diagnosis, "link", message,
-                ours ? "a plugin doesn't call the library: what it needs from the core is in struct memories_host"
-                     : "link the plugin with the library that has it; with -Wl,-z,defs the linker tells this at once");
+                ours ? "a plugin must not call libmemories: use the core's services in struct memories_host instead"
+                     : "link the plugin with the library that defines the symbol; with -Wl,-z,defs the linker "
+                       "reports missing symbols at build time");
 }
 
 static void look_up_symbols(struct diagnosis *diagnosis, const struct elf *elf)
@@ -175,9 +176,10 @@ static void examine_entry_point(struct diagnosis *diagnosis, const struct elf *e
     if (!entry || text_is_among(entry, elf->exported, elf->exported_count) ||
         text_is_among("memories_plugin_query", elf->exported, elf->exported_count))
         return;
-    AUTO_FREE char *message = text_format("it exports neither %s nor memories_plugin_query", entry);
+    AUTO_FREE char *message = text_format("the file exports neither %s nor memories_plugin_query", entry);
     add_problem(diagnosis, load_failure_name(LOAD_NOT_A_PLUGIN), message,
-                "MEMORIES_PLUGIN of memories/plugin.h makes the first; the file's name must be the plugin's");
+                "define the entry point with MEMORIES_PLUGIN from memories/plugin.h, and name the file after the "
+                "plugin");
 }
 
 /* ---- One file ---------------------------------------------------------------------------------------------------- */
@@ -193,11 +195,11 @@ static void load(struct diagnosis *diagnosis, const struct elf *unused)
 static void examine_name(struct diagnosis *diagnosis)
 {
     AUTO_JSON json_object *metadata = metadata_read(diagnosis->file, NULL);
-    AUTO_FREE char *hint = metadata ? text_format("rename it to %s-%s.so", json_get_string(metadata, "kind"),
+    AUTO_FREE char *hint = metadata ? text_format("rename the file to %s-%s.so", json_get_string(metadata, "kind"),
                                                   json_get_string(metadata, "name"))
-                                    : text_format("rename it to what it is");
+                                    : text_format("rename the file after the plugin's kind and name");
     add_problem(diagnosis, load_failure_name(LOAD_NAME_MISMATCH),
-                "its file is not named provider-NAME.so or topology-NAME.so", hint);
+                "the file is not named provider-NAME.so or topology-NAME.so", hint);
 }
 
 static void examine_object(struct diagnosis *diagnosis)
@@ -213,8 +215,10 @@ static void examine_object(struct diagnosis *diagnosis)
         return;
     }
     /* The constructors of libraries are code like that of the plugin. */
-    examine_in_child((struct examination){ look_up_symbols, diagnosis, elf, "a library that it needs",
-                                           "its constructor has run; `ldd FILE` lists the libraries" });
+    examine_in_child(
+        (struct examination){ look_up_symbols, diagnosis, elf, "a library that the plugin requires",
+                              "the failure occurred while the library's constructor ran; `ldd FILE` lists the "
+                              "libraries" });
     if (diagnosis->wanted.kind)
         examine_entry_point(diagnosis, elf);
     elf_free(elf);
@@ -240,10 +244,11 @@ static void examine_file(struct diagnosis *diagnosis)
         examine_object(diagnosis);
     if (!healthy(diagnosis))
         return;
-    examine_in_child((struct examination){ load, diagnosis, NULL, "its code",
-                                           "its constructors, its query function, init and describe have run; "
-                                           "`gdb -ex 'set follow-fork-mode child' --args memories-plugin doctor FILE` "
-                                           "shows where" });
+    examine_in_child(
+        (struct examination){ load, diagnosis, NULL, "the plugin's code",
+                              "the failure is in the plugin's constructors, query function, init or describe; "
+                              "`gdb -ex 'set follow-fork-mode child' --args memories-plugin doctor FILE` shows "
+                              "where" });
     diagnosis->loads = healthy(diagnosis);
 }
 
@@ -283,8 +288,8 @@ static void search_all(struct diagnosis *diagnosis)
     json_each(diagnosis->directories, directory) {
         if (json_says(directory, "state", "relative"))
             add_problem(diagnosis, load_failure_name(LOAD_UNTRUSTED_PATH),
-                        "the plugin path has a relative directory, and so is refused as a whole",
-                        "write every directory of MEMORIES_PLUGIN_PATH or --plugin-path from / on");
+                        "the plugin path contains a relative directory, so the whole path is refused",
+                        "use only absolute paths in MEMORIES_PLUGIN_PATH or --plugin-path");
     }
 }
 
@@ -296,9 +301,9 @@ static void look_for_misnamed(struct diagnosis *diagnosis, const char *path)
     if (!metadata || strcmp(json_get_string(metadata, "name"), wanted->name) ||
         strcmp(json_get_string(metadata, "kind"), plugin_kind_name(wanted->kind)))
         return;
-    AUTO_FREE char *message = text_format("%s holds it, under a name by which it isn't found", path);
-    AUTO_FREE char *hint = text_format("rename it: mv %s %.*s/%s-%s.so", path, (int)(strrchr(path, '/') - path), path,
-                                       plugin_kind_name(wanted->kind), wanted->name);
+    AUTO_FREE char *message = text_format("the plugin is in %s, but it can't be found under that file name", path);
+    AUTO_FREE char *hint = text_format("rename the file: mv %s %.*s/%s-%s.so", path, (int)(strrchr(path, '/') - path),
+                                       path, plugin_kind_name(wanted->kind), wanted->name);
     add_problem(diagnosis, load_failure_name(LOAD_NAME_MISMATCH), message, hint);
 }
 
@@ -321,11 +326,12 @@ static void explain_absence(struct diagnosis *diagnosis)
     }
     const char *meant = count ? suggest_name(wanted->name, names, count) : NULL;
     if (healthy(diagnosis)) {
-        AUTO_FREE char *message =
-            text_format("no directory has a file %s-%s.so", plugin_kind_name(wanted->kind), wanted->name);
+        AUTO_FREE char *message = text_format("no directory in the plugin path contains a file %s-%s.so",
+                                              plugin_kind_name(wanted->kind), wanted->name);
         AUTO_FREE char *hint =
             meant ? text_format("did you mean \"%s\"?", meant)
-                  : text_format("install it there, or name its directory: export MEMORIES_PLUGIN_PATH=DIR:%s",
+                  : text_format("install the plugin in one of these directories, or add its directory: export "
+                                "MEMORIES_PLUGIN_PATH=DIR:%s",
                                 diagnosis->search_path);
         add_problem(diagnosis, load_failure_name(LOAD_NOT_FOUND), message, hint);
     }
@@ -343,11 +349,12 @@ static void explain_shadow(struct diagnosis *diagnosis, const char *found)
     const char *slash = strrchr(diagnosis->file, '/');
     if (found && is_same_file(found, diagnosis->file))
         return;
-    AUTO_FREE char *message = found ? text_format("by its name %s is found and used, not this file", found)
-                                    : text_format("its name doesn't find it: its directory is not in the plugin path");
-    AUTO_FREE char *hint =
-        text_format("put its directory in front: export MEMORIES_PLUGIN_PATH=%.*s:%s",
-                    (int)(slash - diagnosis->file), diagnosis->file, diagnosis->search_path);
+    AUTO_FREE char *message =
+        found ? text_format("the plugin's name resolves to %s, which is used instead of this file", found)
+              : text_format("the plugin can't be found by name, because its directory is not in the plugin "
+                            "path");
+    AUTO_FREE char *hint = text_format("put the plugin's directory first: export MEMORIES_PLUGIN_PATH=%.*s:%s",
+                                       (int)(slash - diagnosis->file), diagnosis->file, diagnosis->search_path);
     add_problem(diagnosis, found ? load_failure_name(LOAD_DUPLICATE) : load_failure_name(LOAD_NOT_FOUND), message,
                 hint);
 }
@@ -386,8 +393,8 @@ static const char *state_text(const char *state)
 {
     static const struct {
         const char *state, *text;
-    } texts[] = { { "used", "has it, and comes first: this file is used" },
-                  { "shadowed", "has it too, but an earlier directory comes first" },
+    } texts[] = { { "used", "contains the plugin and comes first: this file is used" },
+                  { "shadowed", "also contains the plugin, but an earlier directory takes precedence" },
                   { "without", "has no such file" },
                   { "missing", "does not exist" },
                   { "relative", "is relative: refused" } };
@@ -506,8 +513,8 @@ int tool_doctor(const struct tool_request *request)
         code = doctor_file(request, subject, documents);
     else if (!plugin_name_is_valid(name))
         return tool_report_usage(request,
-                                 "\"%s\" can't be a plugin's name: those are of lower-case letters, digits and _, "
-                                 "and begin with a letter",
+                                 "\"%s\" is not a valid plugin name: use lower-case letters, digits and _, and begin "
+                                 "with a letter",
                                  subject);
     else
         code = doctor_name(request, kind, name, documents);

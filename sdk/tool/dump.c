@@ -35,8 +35,9 @@ static int dump_read(struct dump *dump, memories_error **error)
     if (!dump->metadata) {
         if (error && memories_error_code(*error) == MEMORIES_NOT_FOUND && !memories_error_cause(*error))
             error_hint(error, plugin_is_program(dump->path)
-                                  ? "a program has to be asked: see `memories plugins`"
-                                  : "it is not a plugin, or was built without MEMORIES_PLUGIN of memories/plugin.h");
+                                  ? "an executable plugin must be run to get its metadata: see `memories plugins`"
+                                  : "the file is not a plugin, or was built without MEMORIES_PLUGIN from "
+                                    "memories/plugin.h");
         return MEMORIES_FAILED;
     }
     dump->description = metadata_description(dump->path, NULL);
@@ -69,9 +70,10 @@ static int print_schema(const struct tool_request *request, const struct dump *d
     if (schema)
         return tool_print_json(request, schema);
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_NOT_FOUND, "%s carries no schema", dump->path);
+    error_set(&error, MEMORIES_NOT_FOUND, "%s contains no embedded schema", dump->path);
     error_hint(&error,
-               "its author can put it there with MEMORIES_PLUGIN_DESCRIPTION; `memories plugins` asks its code");
+               "the plugin's author can embed the schema with MEMORIES_PLUGIN_DESCRIPTION; `memories plugins` gets "
+               "it by running the plugin");
     return tool_report(request, error);
 }
 
@@ -165,7 +167,7 @@ static int print_people(const struct dump *dump)
     tool_print_field("Built for plugin ABI", json_get_string(dump->metadata, "abi"));
     tool_print_field("Needs plugin ABI", json_get_string(dump->metadata, "needs"));
     wrap_printf(stdout, "This memories: plugin ABI %u.%u, %s\n", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR,
-                dump->unfit ? memories_error_message(dump->unfit) : "which fits");
+                dump->unfit ? memories_error_message(dump->unfit) : "which is compatible");
     tool_print_field("Libraries", libraries);
     tool_print_field("Resource types", types);
     json_object *properties = json_get_object(json_get_object(dump->description, "schema"), "properties");

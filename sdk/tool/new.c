@@ -102,11 +102,11 @@ static int copy_entry(const struct project *project, const char *from, const cha
 {
     struct stat info;
     if (stat(from, &info))
-        return error_set_errno(error, errno, "can't look at %s", from);
+        return error_set_errno(error, errno, "can't access %s", from);
     if (!S_ISDIR(info.st_mode))
         return copy_file(project, from, to, error);
     if (mkdir(to, 0755) && errno != EEXIST)
-        return error_set_errno(error, errno, "can't make the directory %s", to);
+        return error_set_errno(error, errno, "can't create the directory %s", to);
     return copy_directory(project, from, to, error);
 }
 
@@ -140,14 +140,16 @@ static int copy_templates(const struct project *project, memories_error **error)
 static int make_project(const struct project *project, memories_error **error)
 {
     if (mkdir(project->directory, 0755)) {
-        error_set_errno(error, errno, "can't make the directory %s", project->directory);
-        error_hint(error, errno == EEXIST ? "choose another with --directory, or remove it"
-                                          : "choose another with --directory");
+        error_set_errno(error, errno, "can't create the directory %s", project->directory);
+        error_hint(error, errno == EEXIST
+                              ? "choose another directory with --directory, or remove the existing directory"
+                              : "choose another directory with --directory");
         return MEMORIES_FAILED;
     }
     int failed = copy_templates(project, error);
     if (failed) {
-        error_hint(error, "the templates come with memories; MEMORIES_TEMPLATE_DIR can name another place of them");
+        error_hint(error, "the templates are installed with memories; set MEMORIES_TEMPLATE_DIR if they are in "
+                          "another directory");
         directory_remove(project->directory, NULL);
     }
     return failed;
@@ -209,12 +211,14 @@ static const struct scaffold *find_scaffold(const char *subject, const char *lan
 static int refuse_scaffold(const struct tool_request *request, const char *subject, const char *language)
 {
     if (!find_scaffold(subject, "c"))
-        return tool_report_usage(request, "\"%s\" is none of driver, provider and topology", subject);
+        return tool_report_usage(request, "\"%s\" is not a kind of plugin: use driver, provider or topology", subject);
     if (!text_equals(language, "python"))
-        return tool_report_usage(
-            request, "--language: \"%s\" is neither c nor python; for others see plugins-any-language.md", language);
-    return tool_report_usage(request, "for a hosting company, say `new driver`; for another provider in Python, copy "
-                                      "examples/plugins/provider-sheet.exec, beside the manual");
+        return tool_report_usage(request,
+                                 "--language: \"%s\" is neither c nor python; for other languages see "
+                                 "docs/sdk/plugins-any-language.md",
+                                 language);
+    return tool_report_usage(request, "for a hosting company, use `new driver`; for any other provider in Python, copy "
+                                      "examples/plugins/provider-sheet.exec, which is installed with the manual");
 }
 
 static void set_dates(struct project *project)
@@ -236,8 +240,8 @@ int tool_new(const struct tool_request *request)
         return refuse_scaffold(request, subject, language);
     if (!plugin_name_is_valid(name))
         return tool_report_usage(request,
-                                 "\"%s\" can't be a plugin's name: it takes lower-case letters, digits and _, up "
-                                 "to 31, the first a letter",
+                                 "\"%s\" is not a valid plugin name: use at most 31 lower-case letters, digits and "
+                                 "_, and begin with a letter",
                                  name);
 
     AUTO_FREE char *directory = text_format("%s-%s", scaffold->kind, name);

@@ -41,9 +41,9 @@ int tool_report_usage(const struct tool_request *request, const char *format, ..
 {
     AUTO_FREE char *text = VARIADIC_TEXT(format);
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_INVALID, "%s", text ? text : "wrong command line");
+    error_set(&error, MEMORIES_INVALID, "%s", text ? text : "invalid command line");
     const char *command = request->command ? request->command->name : "";
-    error_hint(&error, "memories-plugin %s%s--help says how it is used", command, *command ? " " : "");
+    error_hint(&error, "run memories-plugin %s%s--help for usage", command, *command ? " " : "");
     tool_report(request, error);
     return TOOL_USAGE;
 }

@@ -45,4 +45,4 @@ contains "$out" "failed load: $plugin: it requires plugin ABI 1.$next or later, 
 
 build trusts 's/^    \*opened = instance;/    memories_kit_plugin_host->more(call);\n&/'
 expect 1 memories-plugin check "$plugin"
-contains "$out" 'failed old-core: open: it read behind the end of the host table of the oldest core that it runs on'
+contains "$out" 'failed old-core: open: the plugin read past the end of the host table of the oldest core that it supports'

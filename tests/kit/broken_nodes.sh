@@ -53,5 +53,5 @@ forwards_if() {
 }
 check_with 0 "$(forwards_if 'named and "0.0.0.0\/0" in named[0]["source_ranges"]')" 'ok 2 - firewall'
 printf '%s\n' "$out" | lacks SKIP
-check_with 1 '' 'a rule keeps port 18472 to another address, but this machine reaches it'
+check_with 1 '' 'a rule restricts port 18472 to another address, but this machine can reach the port'
 check_with 1 "$(forwards_if 'not named or "0.0.0.0\/0" in named[0]["source_ranges"]')" 'no rule opens port 18473'

@@ -44,7 +44,7 @@ is 'len(d["resources"])' 1
 expect 0 memories-plugin call $sheet destroy --state-dir state
 prints_nothing ls state/sheet
 expect 1 memories-plugin call $sheet power --state-dir state
-contains "$err" 'slot power needs the outputs of node/node1, which is absent'
+contains "$err" 'slot power requires the outputs of node/node1, which does not exist'
 
 echo "a node keeps its address from run to run"
 expect 0 memories-plugin call $sheet lower --state-dir state -r '{"spec": {"nodes": [{"name": "new", "bootstrap": {}}, {"name": "node1", "bootstrap": {}}]}}'
@@ -76,7 +76,7 @@ expect 1 memories-plugin call $sheet prepare
 contains "$err" 'a note of the author'
 contains "$err" "provider-sheet.exec\", line $(grep -n nope $sheet | cut -d: -f1), in prepare"
 expect 1 memories-plugin call $sheet create
-contains "$err" 'slot create was not called: prepare, which it needs first, has failed'
+contains "$err" 'slot create was not called, because its prerequisite prepare failed'
 expect 0 memories-plugin call $sheet read -r '{"operations": [{"key": "a", "type": "sheet.machine"}, {"key": "b", "type": "sheet.machine"}]}'
 states 'a=absent b=absent'
 
@@ -122,7 +122,7 @@ expect 0 memories-plugin call $asker plan -r '{"config": {"first": "mine"}}'
 is 'd["nodes"][0]["name"]' mine
 expect 0 memories-plugin call $asker status
 is 'd["status"]' unavailable
-contains "$out" 'the node is invented'
+contains "$out" 'a placeholder node is used'
 contains "$err" 'did you mean `members`?'
 expect 0 memories-plugin call $asker status -r '{"nodes": [{"name": "left", "outputs": {"address": "127.0.0.1"}}]}'
 is 'd["status"]' running
@@ -149,16 +149,16 @@ expect 2 memories-plugin call $sheet read -r '{'
 expect 2 memories-plugin call $sheet read -r '[]'
 contains "$err" 'the request is not a JSON object'
 expect 2 memories-plugin call $sheet read -r '{"deployment": "../elsewhere"}'
-contains "$err" 'is not the id of a deployment'
+contains "$err" 'is not a valid deployment id'
 for operations in 1 '[]' '[null]' '[{"key": 1}]' '[{"key": "a", "type": 1}]'; do
     expect 1 memories-plugin call $sheet read -r "{\"operations\": $operations}"
-    contains "$err" '`operations` has to be a list'
+    contains "$err" '`operations` must be a list'
 done
 for request in '{"spec": 1}' '{"spec": {"nodes": [1]}}' '{"spec": {"nodes": [{}]}}'; do
     expect 1 memories-plugin call $asker backup -r "$request"
-    contains "$err" "the spec's \`nodes\` have to be"
+    contains "$err" "the spec's \`nodes\` must be"
     expect 1 memories-plugin call "$fake" create -r "$request"
-    contains "$err" "the spec's \`nodes\` have to be"
+    contains "$err" "the spec's \`nodes\` must be"
 done
 expect 1 memories-plugin call "$fake" read -r '{"operations": [{"key": "nowhere"}]}'
 contains "$err" 'network, node/node1'

@@ -33,8 +33,8 @@ expect 0 memories-plugin check --config slow.yaml "$fake"
 expect 0 memories-plugin check "$fake"
 contains "$out" "$fake: provider fake 1.0.0, plugin ABI 1."
 contains "$out" 'SLOT            NEED         THERE'
-contains "$out" 'create-again  ok       the same token again gives the same object'
-contains "$out" 'advice metadata: describe: the file carries no description'
+contains "$out" 'create-again  ok       repeating create with the same token returns the same object'
+contains "$out" 'advice metadata: describe: the file contains no embedded description'
 equal "$err" ""
 
 # As JSON, as TAP; some cases only.
@@ -55,8 +55,8 @@ expect 0 memories-plugin check --tap --only describe,pure "$fake"
 equal "$(printf '%s\n' "$out" | grep -v '^  ')" "TAP version 13
 1..3
 ok 1 - load: it loads
-ok 2 - describe: its description is the same each time, and its schema joins with the core's
-ok 3 - pure: the same question gets the same answer, and nothing outside is looked at"
+ok 2 - describe: the description never changes, and its schema is compatible with the core's
+ok 3 - pure: the same request gets the same result, and nothing but the request is read"
 
 # Every slot of plugin.h is in the list.
 slots() { sed -n "/^struct memories_$1_ops {/,/^};/s/.*(\*\([a-z_]*\))(.*/\1/p" "$srcdir/include/memories/plugin.h"; }
@@ -100,8 +100,8 @@ config: {fake: {pending_reads: 1000000}}
 END
 expect 1 memories-plugin check --config pending.yaml --only create --timeout 2 "$fake"
 contains "$out" 'failed create: '
-contains "$out" 'did not end within 2 seconds'
-case $out in *'may be left'*) fail "what was made was not removed: $out" ;; esac
+contains "$out" 'did not finish within 2 seconds'
+case $out in *'may have been left behind'*) fail "what was made was not removed: $out" ;; esac
 {
     echo 'config:'
     echo '  fake:'

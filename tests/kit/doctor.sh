@@ -12,18 +12,18 @@ install() { cp "$variants/$1/$2" "$test_dir/$3"; }
 expect 1 doctor provider-broken
 contains "$out" "$test_dir/first has no such file"
 contains "$out" "$test_dir/nowhere does not exist"
-contains "$out" "not-found: no directory has a file provider-broken.so"
+contains "$out" "not-found: no directory in the plugin path contains a file provider-broken.so"
 contains "$out" "export MEMORIES_PLUGIN_PATH=DIR:/"
 install good provider-broken.so second/provider-broken.so
 expect 1 doctor provider-borken
 contains "$out" 'did you mean "broken"?'
 mv "$test_dir/second/provider-broken.so" "$test_dir/second/libbroken.so"
 expect 1 doctor broken
-contains "$out" "$test_dir/second/libbroken.so holds it, under a name by which it isn't found"
-contains "$out" "rename it: mv $test_dir/second/libbroken.so $test_dir/second/provider-broken.so"
+contains "$out" "the plugin is in $test_dir/second/libbroken.so, but it can't be found under that file name"
+contains "$out" "rename the file: mv $test_dir/second/libbroken.so $test_dir/second/provider-broken.so"
 expect 1 doctor "$test_dir/second/libbroken.so"
-contains "$out" "name-mismatch: its file is not named provider-NAME.so or topology-NAME.so"
-contains "$out" "rename it to provider-broken.so"
+contains "$out" "name-mismatch: the file is not named provider-NAME.so or topology-NAME.so"
+contains "$out" "rename the file to provider-broken.so"
 mv "$test_dir/second/libbroken.so" "$test_dir/second/provider-broken.so"
 expect 0 doctor broken
 contains "$out" "$test_dir/second/provider-broken.so: loads"
@@ -32,19 +32,19 @@ case $out in *topology*) fail "of the kind that isn't there nothing is said: $ou
 # What shadows what.
 install init_fails provider-broken.so first/provider-broken.so
 expect 1 doctor broken
-contains "$out" "$test_dir/first has it, and comes first: this file is used"
-contains "$out" "$test_dir/second has it too, but an earlier directory comes first"
+contains "$out" "$test_dir/first contains the plugin and comes first: this file is used"
+contains "$out" "$test_dir/second also contains the plugin, but an earlier directory takes precedence"
 contains "$out" "init-failed: it could not be initialised: /etc/credentials: no credentials: permission denied"
 contains "$out" "log in first"
 expect 1 doctor "$test_dir/second/provider-broken.so"
 contains "$out" "$test_dir/second/provider-broken.so: loads"
-contains "$out" "duplicate: by its name $test_dir/first/provider-broken.so is found and used, not this file"
+contains "$out" "duplicate: the plugin's name resolves to $test_dir/first/provider-broken.so, which is used instead of this file"
 rm "$test_dir/first/provider-broken.so"
 expect 1 memories-plugin doctor --plugin-path "$test_dir/first" "$test_dir/second/provider-broken.so"
-contains "$out" "its name doesn't find it: its directory is not in the plugin path"
+contains "$out" "the plugin can't be found by name, because its directory is not in the plugin path"
 expect 1 memories-plugin doctor --plugin-path "first:$test_dir/second" broken
 contains "$out" "first is relative: refused"
-contains "$out" "untrusted-path: the plugin path has a relative directory"
+contains "$out" "untrusted-path: the plugin path contains a relative directory"
 
 # Each defect of a file: VARIANT FAILURE WORDS
 refused() {
@@ -57,8 +57,8 @@ refused() {
 }
 refused missing_library link 'library libmemories_test_gone.so can'"'"'t be loaded'
 refused missing_library link 'apt-file search libmemories_test_gone.so'
-refused undefined_symbol link 'symbol memories_test_function_of_nowhere is in none of the libraries that it names'
-refused without_entry_point not-a-plugin 'it exports neither provider_broken_LTX_memories_plugin_query nor'
+refused undefined_symbol link 'symbol memories_test_function_of_nowhere is not defined in any library that the plugin is linked with'
+refused without_entry_point not-a-plugin 'the file exports neither provider_broken_LTX_memories_plugin_query nor'
 refused metadata_too_new needs-newer-core 'it requires plugin ABI 1.99'
 refused metadata_other_major other-major 'it was built for plugin ABI 2.0'
 refused metadata_other_name name-mismatch 'it identifies itself as provider'
@@ -98,7 +98,7 @@ contains "$out" "untrusted-path:"
 [ ! -e "$test_dir/ran" ] || fail "code from a directory that others can write has run"
 chmod 700 "$test_dir/open"
 expect 1 memories-plugin doctor "$test_dir/open/provider-killer.so"
-contains "$out" "crash: its code does not survive being loaded: it was killed by signal 6 (Aborted)"
+contains "$out" "crash: loading failed in the plugin's code: the process was killed by signal 6 (Aborted)"
 [ -e "$test_dir/ran" ] || fail "the plugin was not loaded"
 
 # So does a library that it needs.
@@ -111,11 +111,11 @@ sed -i 's/^static const struct/__attribute__((used)) static void *no_constructor
 ${CC:-cc} -shared -fPIC -I"$srcdir/include" "-DMARK=\"$test_dir/ran\"" "$test_dir/killer.c" -o "$test_dir/needs/provider-killer.so" \
     -L"$test_dir/needs" -ldeadly -Wl,-rpath,"$test_dir/needs"
 expect 1 memories-plugin doctor "$test_dir/needs/provider-killer.so"
-contains "$out" "crash: a library that it needs does not survive being loaded: it was killed by signal 6 (Aborted)"
+contains "$out" "crash: loading failed in a library that the plugin requires: the process was killed by signal 6 (Aborted)"
 
 # Other subjects.
 expect 2 memories-plugin doctor Broken
-contains "$err" "can't be a plugin's name"
+contains "$err" "is not a valid plugin name"
 expect 1 memories-plugin doctor "$srcdir/LICENSE"
 contains "$out" "not a shared object"
 expect 1 memories-plugin doctor "$test_dir/nothing.so"

@@ -33,12 +33,12 @@ sed 's/"active": "running"/"active": "active"/' $driver >broken/provider-rental.
 chmod 755 broken/provider-rental.exec
 expect 1 memories-plugin call broken/provider-rental.exec list
 equal "$(field '.machines[0].state')" active
-contains "$err" "\`state\` is none of pending, running, stopped and failed"
+contains "$err" "\`state\` is not one of pending, running, stopped and failed"
 
 echo "power and delete take an id"
 id=$(listed .id)
 expect 1 memories-plugin call $driver delete
-contains "$err" "needs a machine's \`id\`"
+contains "$err" "requires a machine's \`id\`"
 expect 0 memories-plugin call $driver power --request "{\"id\": \"$id\", \"on\": false}"
 wait_until 20 is_listed stopped
 expect 0 memories-plugin call $driver delete --request "{\"id\": \"$id\"}"

@@ -62,7 +62,7 @@ expect 0 memories-plugin dump --json "$test_dir/provider-later.so"
 contains "$out" '"fits":false'
 contains "$out" '"description":null'
 expect 1 memories-plugin dump --schema "$test_dir/provider-later.so"
-contains "$err" 'carries no schema'
+contains "$err" 'contains no embedded schema'
 contains "$err" 'MEMORIES_PLUGIN_DESCRIPTION'
 
 # A file cut short, of another machine or damaged is still told about, as far as it goes.

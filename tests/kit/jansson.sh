@@ -11,4 +11,4 @@ expect 0 memories-plugin check --only linking "$jansson_plugin"
 printf %s "$out" | lacks Jansson
 build_jansson_plugin jansson memories-kit
 expect 0 memories-plugin check --only linking "$jansson_plugin"
-contains "$out" "it is linked with Jansson before json-c"
+contains "$out" "the plugin is linked with Jansson before json-c"

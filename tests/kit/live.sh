@@ -33,8 +33,8 @@ done
 echo "a failure skips the later cases"
 plugin=topology-python/topology-python.exec
 expect 1 memories-plugin check --live --timeout 300 --only live-stop --write 'echo full >&2; false' --read true $plugin
-contains "$out" 'deploy has ended, and the command that writes the mark fails (exit 1): full'
-contains "$out" 'skipped live-stop: live-deploy has left no deployment that works'
+contains "$out" 'deploy has finished, but the command that writes the mark fails (exit 1): full'
+contains "$out" 'skipped live-stop: the case live-deploy left no working deployment'
 nothing_is_left
 
 echo "but not one that leaves the deployment intact"
@@ -43,7 +43,7 @@ sed -i 's/^def converge.*/&\n    if not request.get("never_worked"):\n        do
     needy/topology-python.exec
 expect 1 memories-plugin check --live --timeout 300 --only live-requests,live-delete --tap needy/topology-python.exec
 contains "$out" '`needs` lacks'
-printf '%s\n' "$out" | finds '^ok [0-9]* - live-delete: it can be deleted$'
+printf '%s\n' "$out" | finds '^ok [0-9]* - live-delete: the deployment can be deleted$'
 nothing_is_left
 
 echo "an interruption"

@@ -11,9 +11,9 @@ cd "$test_dir"
 
 # What can't be made.
 expect 2 memories-plugin new cloud box
-contains "$err" '"cloud" is none of driver, provider and topology'
+contains "$err" '"cloud" is not a kind of plugin: use driver, provider or topology'
 expect 2 memories-plugin new provider Box
-contains "$err" "can't be a plugin's name"
+contains "$err" "is not a valid plugin name"
 expect 2 memories-plugin new provider
 contains "$err" 'new needs driver|provider|topology NAME'
 expect 2 memories-plugin new provider box --language python
@@ -22,7 +22,7 @@ expect 2 memories-plugin new driver box --language cobol
 contains "$err" '"cobol" is neither c nor python'
 mkdir provider-there
 expect 1 memories-plugin new provider there
-contains "$err" "can't make the directory provider-there: File exists"
+contains "$err" "can't create the directory provider-there: File exists"
 contains "$err" '--directory'
 expect 1 env MEMORIES_TEMPLATE_DIR="$test_dir/nowhere" memories-plugin new provider box
 contains "$err" "can't read the templates"
@@ -95,7 +95,7 @@ expect 0 memories delete both
 expect 0 memories deploy provider-box/example.yaml --name alone # as it was generated
 expect 0 memories delete alone
 expect 1 memories deploy box.yaml --set machine_limit=1
-contains "$err" "2 nodes are wanted and 1 machines allowed"
+contains "$err" "2 nodes are requested, but only 1 machines are allowed"
 expect 3 memories deploy box.yaml --set network.cidr=10.7.0.0/29
 contains "$err" "the network has no address left for primary"
 

@@ -11,10 +11,10 @@ while read -r address finding; do
     contains "$out" "$finding"
 done <<'END'
 jar://overwrites has replaced an object
-jar://cuts-at-nul get does not give the bytes that were created
-jar://has-one-page do not have each object once
-jar://appends download does not give the file that was uploaded
-pot://good lack that of the address
+jar://cuts-at-nul get does not return the bytes that were stored
+jar://has-one-page do not contain each object exactly once
+jar://appends download does not return the file that was uploaded
+pot://good lack the scheme of the address
 END
 
 expect 3 memories-plugin check --only place "$jar"

@@ -40,14 +40,14 @@ refused() {
     if memories plan idle.yaml >/dev/null 2>err; then fail "it was not refused: $1"; fi
     contains "$(cat err)" "$2"
 }
-refused 'query) echo oops >&2; exit 3 ;;' 'it has not answered `query` (exit 3): oops'
-refused 'query) echo hello ;;' 'its answer to `query` is wrong'
+refused 'query) echo oops >&2; exit 3 ;;' 'the plugin did not respond to `query` (exit 3): oops'
+refused 'query) echo hello ;;' 'response to `query` is invalid'
 identity='"version": "1", "licence": "MIT"'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 99, $identity, \"slots\": []}}' ;;" 'it requires plugin ABI 1.99'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"describe\"]}}' ;;" 'every topology must have: plan'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"plam\"]}}' ;;" 'no topology has a slot "plam"'
 refused 'plan) echo first >&2; echo last >&2; kill -9 $$ ;;' 'slot plan ended with signal 9: last'
-refused 'plan) echo null ;;' 'slot plan printed a wrong message'
+refused 'plan) echo null ;;' 'slot plan printed an invalid message'
 refused "plan) echo '{\"log\": {\"text\": \"a\", \"levle\": \"info\"}}' ;;" 'levle'
 refused "plan) tr '\\0' x </dev/zero ;;" 'a line of more than 96 MiB'
 refused "plan) printf '{\"fail\": {\"code\": \"invalid\", \"message\": \"too odd\", \"hint\": \"be even\"}}' ;;" 'be even'

@@ -13,7 +13,7 @@ wrong() {
     contains "$err" "memories-plugin: $message"
     contains "$err" "--help"
 }
-wrong 'a command is needed'
+wrong 'a command is required'
 wrong 'unknown command "dmup": did you mean "dump"?' dmup x
 wrong 'unknown command "frobnicate"' frobnicate
 wrong 'unknown option --bogus' --bogus

@@ -102,9 +102,9 @@ class ApplicationTest(unittest.TestCase):
                 self.manager.run_in_release("shop", ["true"], check=True, **{name: value})
             self.assertEqual(warned.filename, __file__)
         self.manager.run_in_release("shop", ["true"], env={**os.environ, "SSH_AUTH_SOCK": "/none"}, check=True)
-        with self.assertWarnsRegex(UserWarning, "reads no input"):
+        with self.assertWarnsRegex(UserWarning, "does not read standard input"):
             self.manager.run_job("shop", "clean", input=b"a")
-        with self.assertRaisesRegex(Invalid, "only archive-keys"):
+        with self.assertRaisesRegex(Invalid, "only the secrets archive-keys"):
             self.manager.restore_deployment("shop", "a.backup", secrets={"key": "other"})
         with self.assertRaisesRegex(ValueError, "contradict"):
             self.manager.scale_deployment("shop", {"worker": 1}, worker_nodes=2)

@@ -28,8 +28,8 @@ static bool is_lowered(struct specimen *specimen, const char *member)
 
     if (!json_equal(resources, specimen->rehearsal.resources))
         return true;
-    return check_fail(check, "lower", "honour it, or leave `accounts` out of the choices",
-                      "its choices promise accounts, but a service's `%s` changes no resource", member);
+    return check_fail(check, "lower", "implement that field, or remove `accounts` from the choices",
+                      "the provider's choices declare accounts, but a service's `%s` changes no resource", member);
 }
 
 /* The core sends no `user` to other providers, so the question is asked with an ordinary node. */
@@ -40,11 +40,13 @@ static bool has_accounts(struct check *check)
         return false;
 
     if (!promises_accounts(rehearsal.choices)) {
-        check_not_applicable(check, "its choices promise no accounts");
+        check_not_applicable(check, "the provider's choices declare no accounts");
         return false;
     }
     if (!json_get_bool(check->plugin->description, "accounts", true))
-        return check_fail(check, "prepare", NULL, "its choices promise accounts, which its description denies");
+        return check_fail(check, "prepare", NULL,
+                          "the provider's choices declare accounts, but its description says that it has "
+                          "none");
     return true;
 }
 

@@ -12,8 +12,8 @@ static void compare_choices(struct check *check, const char *name, json_object *
     for (size_t i = 0; i < ARRAY_COUNT(lasting); i++) {
         const char *had = json_get_string(before, lasting[i]), *has = json_get_string(now, lasting[i]);
         if (had && !rehearsal_awaits_address(before) && !text_equals(had, has))
-            check_fail(check, "prepare", "keep the request's choices: a node that moves is replaced",
-                       "%s, the %s of %s is %s, and was %s", when, lasting[i], name, has ? has : "missing", had);
+            check_fail(check, "prepare", "keep the choices from the request: a node whose address changes is replaced",
+                       "%s, the %s of %s is %s, but was %s before", when, lasting[i], name, has ? has : "missing", had);
     }
 }
 
@@ -24,7 +24,7 @@ static void compare_resource(struct check *check, const struct object *object, j
     json_object *type = json_get(json_get(check->plugin->description, "resource_types"), object->type);
     json_object *before = json_find(resources, "key", object->key), *names = json_get(type, "replace_on");
     if (!json_says(before, "node", object->node)) {
-        check_fail(check, "lower", "make keys from names, not from positions", "%s, %s has another key: %s", when,
+        check_fail(check, "lower", "derive keys from names, not from positions", "%s, %s has a different key: %s", when,
                    object->node, object->key);
         return;
     }
@@ -33,7 +33,7 @@ static void compare_resource(struct check *check, const struct object *object, j
     json_each_member(json_get(before, "inputs"), name, value) {
         bool replaces = json_has_string(names, name) || !check->plugin->ops.provider.update;
         if (replaces && !json_equal(value, json_get(object->lowered, name)))
-            check_fail(check, "lower", NULL, "%s, the input %s of %s changes, which replaces it", when, name,
+            check_fail(check, "lower", NULL, "%s, the input %s of %s changes, which replaces the resource", when, name,
                        object->key);
     }
 }
@@ -76,7 +76,8 @@ static void overfill_network(struct rehearsal *rehearsal)
     json_each_member(json_get(json_get(answer, "choices"), "nodes"), name, choice) {
         const char *host = text_after(json_get_string(choice, "address"), "10.77.0.");
         if (host && strtol(host, NULL, 10) >= ADDRESSES && !check->failed)
-            check_fail(check, "prepare", "fail with MEMORIES_INVALID", "a node gets 10.77.0.%s in 10.77.0.0/28", host);
+            check_fail(check, "prepare", "fail with MEMORIES_INVALID",
+                       "a node gets the address 10.77.0.%s, which is outside of 10.77.0.0/28", host);
     }
 }
 
@@ -87,11 +88,11 @@ void case_choices(struct check *check)
         const char *when;
         const char *names[5];
     } changes[] = {
-        { "after the first node has left", { "node2", "node3" } },
+        { "after the first node was removed", { "node2", "node3" } },
         { "after a node was added at the end", { "node2", "node3", "node4" } },
         { "after the order has changed", { "node4", "node3", "node2" } },
         { "after a node was added in front", { "node20", "node4", "node2" } },
-        { "after a node has come back", { "node1", "node2", "node20" } },
+        { "after a removed node was added again", { "node1", "node2", "node20" } },
     };
     AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good = rehearsal_begin_with(&rehearsal, check, "choices", NULL, first);

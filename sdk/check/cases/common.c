@@ -35,7 +35,8 @@ static void check_properties(struct check *check, json_object *properties)
 {
     json_each_member(properties, name, property)
         if (!json_get(property, "description") && !json_get(property, "title") && !json_get(property, "$ref"))
-            check_advise(check, "describe", "say what the key is for: messages and editors show it",
+            check_advise(check, "describe",
+                         "describe the purpose of the key: messages and editors show the description",
                          "the configuration key %s has no description", name);
 }
 
@@ -68,9 +69,10 @@ static void check_narrowed(struct check *check, json_object *properties)
             known = json_get(json_get(core, "$defs"), slash + 1);
         json_object *wanted = json_get(property, "type"), *is = json_get(known, "type");
         if (!types_meet(wanted, is))
-            check_fail(check, "describe", "call it otherwise, or narrow what the core takes",
-                       "the configuration key %s is the core's, of type %s: with type %s no value fits", name,
-                       json_object_to_json_string(is), json_object_to_json_string(wanted));
+            check_fail(check, "describe", "rename the key, or only narrow the values that the core accepts",
+                       "the core defines the configuration key %s with type %s, so no value is valid with the "
+                       "plugin's type %s",
+                       name, json_object_to_json_string(is), json_object_to_json_string(wanted));
     }
 }
 
@@ -79,7 +81,8 @@ void case_describe(struct check *check)
     AUTO_JSON json_object *first = check_describe(check);
     AUTO_JSON json_object *again = check_describe(check);
     if (again && !json_equal(again, first))
-        check_fail(check, "describe", "make it depend on nothing", "it gave another description the second time");
+        check_fail(check, "describe", "return a constant description",
+                   "the plugin returned a different description the second time");
     memories_error *error = NULL;
     AUTO_SCHEMA struct schema *schema = check_config_schema(check, &error);
     if (!schema)
@@ -87,7 +90,8 @@ void case_describe(struct check *check)
     check_narrowed(check, json_get_object(json_get_object(check->plugin->description, "schema"), "properties"));
     check_properties(check, json_get_object(json_get_object(check->plugin->description, "schema"), "properties"));
     if (!json_get_string(check->plugin->description, "summary"))
-        check_advise(check, "describe", "one line, for `memories plugins`", "the description has no summary");
+        check_advise(check, "describe", "add a one-line summary, which `memories plugins` shows",
+                     "the description has no summary");
 }
 
 /* ---- versions, bad requests -------------------------------------------------------------------------------------- */
@@ -112,11 +116,11 @@ static void refuse_version(struct check *check, struct scene *scene, const struc
     AUTO_JSON json_object *result = check_call(check, slot, scene->rehearsal.instance, request, &error);
     if (result)
         check_fail(check, slot->name,
-                   "look at `version` first, and fail with MEMORIES_UNSUPPORTED when it is higher than 1",
-                   "it took a request of version 2 as if it were of version 1");
+                   "check `version` first, and fail with MEMORIES_UNSUPPORTED if it is higher than 1",
+                   "the plugin accepted a request of version 2 as if it were of version 1");
     else if (memories_error_code(error) != MEMORIES_UNSUPPORTED)
         check_fail(check, slot->name, "fail with MEMORIES_UNSUPPORTED",
-                   "it refused a request of version 2 with the code %s: %s",
+                   "the plugin refused a request of version 2 with the code %s: %s",
                    memories_code_name(memories_error_code(error)), memories_error_message(error));
     else
         check_told_error(check, slot->name, error);
@@ -130,7 +134,7 @@ static void open_later_version(struct check *check)
     if (json_set_int(request, "version", 2) || json_set_string(request, "state_dir", check->subject->state_dir) ||
         call_open(check->plugin, &check->environment, request, &instance, &error))
         return;
-    check_fail(check, "open", "fail with MEMORIES_UNSUPPORTED", "it took a request of version 2");
+    check_fail(check, "open", "fail with MEMORIES_UNSUPPORTED", "the plugin accepted a request of version 2");
     check_close(check, instance);
 }
 
@@ -239,8 +243,10 @@ static void compare_answers(struct check *check, json_object *first, json_object
 {
     json_each_member(later ? first : NULL, slot, answer)
         if (!json_equal(answer, json_get(later, slot)))
-            check_fail(check, slot, "make it depend on its request alone; what must differ belongs into prepare",
-                       "the same request got another answer %s", when);
+            check_fail(check, slot,
+                       "make the result depend only on the request, and move anything that varies into "
+                       "prepare",
+                       "the same request got a different result %s", when);
 }
 
 static void change_the_world(void)
@@ -260,7 +266,8 @@ static void *ask_confined(void *argument)
     struct scene *scene = argument;
     if (purity_forbid_calls())
         check_advise(scene->check, NULL, NULL,
-                     "this kernel can't watch system calls: whether files are read is not known");
+                     "this kernel can't monitor system calls, so the check can't detect whether the plugin reads "
+                     "files");
     else
         json_object_put(ask_pure(scene->check, scene));
     return NULL;
@@ -274,7 +281,8 @@ void case_pure(struct check *check)
     probe_reset_counts();
     AUTO_JSON json_object *first = ask_pure(check, &scene);
     if (probe_counts().clock_reads)
-        check_fail(check, NULL, "leave the time to prepare and create", "a pure slot asked the host for the time");
+        check_fail(check, NULL, "read the time only in prepare and create",
+                   "a pure slot requested the time from the host");
     AUTO_JSON json_object *again = ask_pure(check, &scene);
     compare_answers(check, first, again, "the second time");
     AUTO_JSON json_object *interleaved = scene_ask_something_else(&scene) ? ask_pure(check, &scene) : NULL;
@@ -314,12 +322,12 @@ static void starve(struct check *check, struct scene *scene, const struct check_
         reached = probe_counts().allocations >= n;
         probe.fail_allocation = 0;
         if (error && memories_error_code(error) != MEMORIES_NO_MEMORY && memories_error_code(error) != refused)
-            check_fail(check, slot->name, "fail with MEMORIES_NO_MEMORY when host->allocate gives NULL",
-                       "with allocation %zu failing it failed with %s: %s", n,
+            check_fail(check, slot->name, "fail with MEMORIES_NO_MEMORY when host->allocate returns NULL",
+                       "when allocation %zu failed, the plugin failed with %s: %s", n,
                        memories_code_name(memories_error_code(error)), memories_error_message(error));
         else if (result && slot->pure && !json_equal(result, right))
-            check_fail(check, slot->name, "look at every result of host->allocate",
-                       "with allocation %zu failing it gave another answer than with memory", n);
+            check_fail(check, slot->name, "check every result of host->allocate",
+                       "when allocation %zu failed, the plugin returned a different result instead of an error", n);
     }
 }
 
@@ -345,8 +353,8 @@ static void cancel_slot(struct check *check, struct scene *scene, const struct c
         atomic_store(&check->cancel, 0);
         probe.cancel_at = 0;
         if (error && memories_error_code(error) != MEMORIES_CANCELLED && !slot->may_refuse)
-            check_fail(check, slot->name, "return MEMORIES_CANCELLED, or what was asked for",
-                       "asked to stop, it failed with %s: %s", memories_code_name(memories_error_code(error)),
+            check_fail(check, slot->name, "return MEMORIES_CANCELLED, or the requested result",
+                       "when cancelled, the plugin failed with %s: %s", memories_code_name(memories_error_code(error)),
                        memories_error_message(error));
         json_object_put(check_ask(check, slot->name, scene->rehearsal.instance, request));
     }
@@ -372,8 +380,8 @@ static size_t interrupt_batch(struct rehearsal *rehearsal, const char *slot, str
     probe.cancel_at = 0;
     atomic_store(&check->cancel, 0);
     if (called && !answers[count - 1].error && (questions || must_ask) && watch_is_self_contained())
-        check_fail(check, slot, "ask host->cancelled before each operation, and return MEMORIES_CANCELLED",
-                   "a batch of %zu operations can't be stopped once it has begun", count);
+        check_fail(check, slot, "call host->cancelled before each operation, and return MEMORIES_CANCELLED",
+                   "a batch of %zu operations can't be cancelled once it has started", count);
     for (size_t i = 0; i < count; i++)
         operation_answer_clear(&answers[i]);
     rehearsal_wait(rehearsal);
@@ -443,7 +451,7 @@ static void *work_in_thread(void *argument)
     struct thread_work *work = argument;
     for (int i = 0; i < 8 && !work->check.failed; i++) {
         AUTO_JSON json_object *answers = ask_in_thread(work);
-        compare_answers(&work->check, work->right, answers, "while other threads asked other things");
+        compare_answers(&work->check, work->right, answers, "while other threads made other requests");
     }
     if (!work->check.failed)
         scene_live(&work->scene, NULL);

@@ -21,7 +21,7 @@ void case_instances(struct check *check)
         AUTO_JSON json_object *request = check_request(check, NULL);
         AUTO_JSON json_object *answer = request ? check_ask(check, "discover", all, request) : NULL;
         if (answer && !json_get_array(answer, "resources"))
-            check_fail(check, "discover", NULL, "its result has no array `resources`");
+            check_fail(check, "discover", NULL, "the result has no array `resources`");
         check_close(check, all);
     }
 }
@@ -32,19 +32,20 @@ static void check_found(struct rehearsal *rehearsal, json_object *found)
     array_each(rehearsal->objects, rehearsal->count, object) {
         json_object *resource = json_get(found, object->key);
         if (!resource)
-            check_fail(check, "discover", "mark each object with deployment and key in the call that makes it",
-                       "%s was made and is not found", object->key);
+            check_fail(check, "discover", "tag each object with its deployment and key in the call that creates it",
+                       "%s was created but is not found", object->key);
         else if (strcmp(json_get_string(resource, "type"), object->type))
             check_fail(check, "discover", NULL, "%s is found with the type %s, expected %s", object->key,
                        json_get_string(resource, "type"), object->type);
         else if (strcmp(json_get_string(resource, "state"), state_name(object->state)))
-            check_fail(check, "discover", NULL, "%s is found as %s, and read says %s", object->key,
+            check_fail(check, "discover", NULL, "%s is discovered as %s, but read reports %s", object->key,
                        json_get_string(resource, "state"), state_name(object->state));
         else if (!json_get_object(resource, "outputs"))
-            check_fail(check, "discover", "without them nobody can delete it", "%s is found without outputs",
-                       object->key);
+            check_fail(check, "discover", "return the outputs, which are required to delete the resource",
+                       "%s is found without outputs", object->key);
         else if (object->is_node && !json_get(resource, "token"))
-            check_advise(check, "discover", "without it the core can't recognise a duplicate", "it tells no `token`");
+            check_advise(check, "discover", "return the token, which the core needs to recognise a duplicate",
+                         "the plugin reports no `token`");
     }
 }
 
@@ -58,11 +59,13 @@ static void check_only_own(struct rehearsal *rehearsal, size_t expected)
     json_each(resources, resource) {
         const char *owner = json_get_string(resource, "deployment");
         if (!owner || strcmp(owner, rehearsal->deployment))
-            check_fail(check, "discover", NULL, "asked for %s it gave something of %s", rehearsal->deployment,
-                       owner ? owner : "nobody");
+            check_fail(check, "discover", NULL,
+                       "the request was for the deployment %s, but the plugin returned a resource of %s",
+                       rehearsal->deployment, owner ? owner : "nobody");
     }
     if (answer && !check->failed && json_count(resources) > expected)
-        check_fail(check, "discover", NULL, "it found %zu objects, expected %zu", json_count(resources), expected);
+        check_fail(check, "discover", NULL, "the plugin found %zu objects, expected %zu", json_count(resources),
+                   expected);
 }
 
 void case_discover(struct check *check)
@@ -79,8 +82,10 @@ void case_discover(struct check *check)
         check_only_own(&rehearsal, rehearsal.count);
         AUTO_JSON json_object *all = rehearsal_discover(&other, NULL, &count);
         if (all && count != other.count)
-            check_fail(check, "discover", "deployment null asks for the objects of all deployments",
-                       "asked for all deployments it found %zu objects of one, expected %zu", count, other.count);
+            check_fail(check, "discover", "if `deployment` is null, return the objects of all deployments",
+                       "in a request for all deployments, the plugin found %zu objects of one deployment, expected "
+                       "%zu",
+                       count, other.count);
         if (rehearsal_destroy(&rehearsal))
             check_only_own(&rehearsal, 0);
     }

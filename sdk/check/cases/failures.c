@@ -61,7 +61,7 @@ static void judge_creation(struct rehearsal *rehearsal, const struct attempt *ma
         const memories_error *error = made->answers[i].error;
         is_certain &= !error || (!error->effect && !memories_error_retryable(error));
         if (!error && made->answers[i].state == MEMORIES_STATE_ABSENT)
-            check_fail(rehearsal->check, "create", "say why with host->operation_failed",
+            check_fail(rehearsal->check, "create", "report the reason with host->operation_failed",
                        "%s, %s is neither created nor refused", when, made->nodes[i]->key);
     }
     if (rehearsal_wait(rehearsal) && is_certain)
@@ -80,11 +80,12 @@ static void create_with_bad_operation(struct check *check, const char *input)
         for (size_t i = 0; i < made.count; i++) {
             const memories_error *error = made.answers[i].error;
             if (error && made.nodes[i] != bad)
-                check_break(check, RULE_BATCHES, "create", "fail that operation alone, and go on with the others",
+                check_break(check, RULE_BATCHES, "create",
+                            "fail only that operation, and continue with the other operations",
                             "%s fails because %s lacks the input %s", made.nodes[i]->key, bad->key, input);
             else if (memories_error_retryable(error))
                 check_break(check, RULE_ERRORS, "create", "fail with MEMORIES_INVALID",
-                            "the input %s is missing, and the core is told to try again", input);
+                            "the input %s is missing, but the plugin's error makes the core retry", input);
         }
         bad->is_node = false; /* if it was accepted, it need not have a node's outputs */
         judge_creation(&rehearsal, &made, "after a batch with a bad operation");
@@ -109,9 +110,9 @@ static void create_at_limits(struct check *check)
         AUTO_ATTEMPT struct attempt again = attempt(&rehearsal, create);
         for (size_t i = 0; i < again.count; i++)
             if (!first.answers[i].error && again.answers[i].error)
-                check_break(check, RULE_TOKENS, "create", "look for the token before any limit",
-                            "%s was created, and is refused with the same token: %s", again.nodes[i]->key,
-                            memories_error_message(again.answers[i].error));
+                check_break(check, RULE_TOKENS, "create", "look up the token before checking any limit",
+                            "%s was created, but a second create with the same token is refused: %s",
+                            again.nodes[i]->key, memories_error_message(again.answers[i].error));
         judge_creation(&rehearsal, &again, "with the lowest limits");
     }
     rehearsal_end(&rehearsal);
@@ -152,8 +153,9 @@ static void attempt_in_outage(struct rehearsal *rehearsal, const char *slot)
     AUTO_ATTEMPT struct attempt made = attempt(rehearsal, request);
     for (size_t i = 0; i < made.count; i++)
         if (!made.answers[i].error && made.answers[i].state == MEMORIES_STATE_ABSENT)
-            check_fail(rehearsal->check, slot, "fail: the core replaces or forgets what is absent",
-                       "%s is called absent while %s", made.nodes[i]->key, probe_http_text(probe.http));
+            check_fail(rehearsal->check, slot,
+                       "return an error instead, because the core replaces or forgets absent resources",
+                       "%s is reported as absent while %s", made.nodes[i]->key, probe_http_text(probe.http));
 }
 
 static bool asks_service(struct rehearsal *rehearsal)
@@ -172,7 +174,7 @@ void case_outage(struct check *check)
     bool good =
         rehearsal_begin_with(&rehearsal, check, "outage", NULL, node_names + NODES - 1) && rehearsal_create(&rehearsal);
     if (good && !(good = asks_service(&rehearsal)))
-        check_not_applicable(check, "it reads without requests or commands");
+        check_not_applicable(check, "the plugin reads without requests or commands");
     for (size_t i = 0; good && i < ARRAY_COUNT(ways); i++) {
         probe.http = ways[i];
         for (size_t n = 0; n < ARRAY_COUNT(slots); n++)
@@ -229,7 +231,8 @@ void case_secrets(struct check *check)
     if (check->failed || check->plugin->kind != MEMORIES_PLUGIN_PROVIDER || !watch_is_self_contained())
         return;
     if (fetched && !live(check))
-        check_fail(check, NULL, "ask host->secret each time", "it fetches secrets for the first deployment only");
+        check_fail(check, NULL, "call host->secret each time",
+                   "the plugin fetches secrets for the first deployment only");
     if (fetched)
         create_without_secrets(check);
 }

@@ -14,8 +14,11 @@ static void compare(struct check *check, json_object *metadata, const char *key,
 {
     const char *file_says = json_get_string(metadata, key);
     if (!file_says || strcmp(file_says, code_says))
-        check_fail(check, NULL, "MEMORIES_PLUGIN writes both from the same words",
-                   "the file says %s=%s, and its descriptor %s", key, file_says ? file_says : "(nothing)", code_says);
+        check_fail(check, NULL,
+                   "use MEMORIES_PLUGIN, which generates the metadata and the descriptor from the same "
+                   "arguments",
+                   "the file's metadata has %s=%s, but the plugin's descriptor has %s", key,
+                   file_says ? file_says : "(nothing)", code_says);
 }
 
 static void compare_description(struct check *check)
@@ -23,11 +26,12 @@ static void compare_description(struct check *check)
     AUTO_JSON json_object *description = metadata_description(check->subject->file, NULL);
     AUTO_JSON json_object *described = check_describe(check);
     if (!description)
-        check_advise(check, "describe", "put it there with MEMORIES_PLUGIN_DESCRIPTION",
-                     "the file carries no description: tools can't show its configuration without running it");
+        check_advise(check, "describe", "embed the description with MEMORIES_PLUGIN_DESCRIPTION",
+                     "the file contains no embedded description, so tools can't show the plugin's configuration "
+                     "without running it");
     else if (!json_equal(description, described))
-        check_fail(check, "describe", "give the text of MEMORIES_PLUGIN_DESCRIPTION as the result of describe",
-                   "the file carries another description than describe gives");
+        check_fail(check, "describe", "return the text of MEMORIES_PLUGIN_DESCRIPTION as the result of describe",
+                   "the description embedded in the file differs from the result of describe");
 }
 
 void case_metadata(struct check *check)
@@ -35,8 +39,8 @@ void case_metadata(struct check *check)
     const struct plugin *plugin = check->plugin;
     AUTO_JSON json_object *metadata = metadata_read(check->subject->file, NULL);
     if (!metadata) {
-        check_advise(check, NULL, "MEMORIES_PLUGIN of memories/plugin.h writes one",
-                     "the file has no metadata: what it is can't be told without running it");
+        check_advise(check, NULL, "use MEMORIES_PLUGIN from memories/plugin.h, which embeds the metadata",
+                     "the file has no metadata, so tools can't identify the plugin without running it");
         return;
     }
     compare(check, metadata, "kind", plugin_kind_name(plugin->kind));
@@ -65,9 +69,9 @@ static void check_exports(struct check *check, const struct elf *elf)
         if (!strstr(elf->exported[i], "memories_plugin_query") && count++ < 5)
             buffer_printf(&others, "%s%s", count > 1 ? ", " : "", elf->exported[i]);
     if (count)
-        check_advise(check, NULL, "compile with -fvisibility=hidden: two plugins may use one name for different things",
-                     "it exports %zu symbols besides its entry point: %s%s", count, others.failed ? "" : others.data,
-                     count > 5 ? ", …" : "");
+        check_advise(check, NULL, "compile with -fvisibility=hidden, because two plugins may use the same symbol name",
+                     "the plugin exports %zu symbols besides its entry point: %s%s", count,
+                     others.failed ? "" : others.data, count > 5 ? ", …" : "");
 }
 
 /* Both libraries define json_object_get, and the linker takes the first. */
@@ -78,7 +82,8 @@ static void check_json_order(struct check *check, const struct elf *elf)
         has_jansson = has_jansson || text_begins_with(elf->needed[i], "libjansson.");
         if (has_jansson && text_begins_with(elf->needed[i], "libjson-c."))
             check_advise(check, NULL, "link json-c first, and see \"Jansson\" in memories-kit(3)",
-                         "it is linked with Jansson before json-c: calls of json-c's json_object_get reach Jansson's");
+                         "the plugin is linked with Jansson before json-c, so calls to json-c's json_object_get run "
+                         "Jansson's function instead");
     }
 }
 
@@ -92,15 +97,18 @@ void case_linking(struct check *check)
     }
     for (size_t i = 0; i < elf->needed_count; i++)
         if (is_of_the_core(elf->needed[i]))
-            check_fail(check, NULL, "leave it out of the link: services of the core come in struct memories_host",
-                       "it is linked with %s", elf->needed[i]);
+            check_fail(check, NULL,
+                       "don't link with that library: the core provides its services in struct "
+                       "memories_host",
+                       "the plugin is linked with %s", elf->needed[i]);
     check_json_order(check, elf);
     check_exports(check, elf);
     if (!elf->bind_now)
         check_advise(check, NULL, "link with -Wl,-z,now (and -Wl,-z,defs)",
-                     "its functions are looked up when they are first called: a missing one ends the program then");
+                     "the plugin's symbols are resolved lazily, so a missing function ends the program when it is "
+                     "first called");
     if (!elf->no_delete)
         check_advise(check, NULL, "link with -Wl,-z,nodelete",
-                     "it may be unmapped while a thread still has something of it");
+                     "the plugin may be unloaded while a thread still uses its code or data");
     elf_free(elf);
 }

@@ -86,10 +86,12 @@ static struct habits find_habits(struct scene *scene)
         return habits;
     if (status && !json_says(status, "status", "running"))
         check_fail(scene->check, "status", NULL,
-                   "all nodes are ready, it asks none, and its status is not \"running\"");
+                   "all nodes are ready and the plugin queries none of them, but its status is not \"running\"");
     if (scene->check->plugin->ops.topology.converge && !done &&
         !is_done(scene, (struct situation){ .node = ALL, .state = "ready", .late = true }))
-        check_fail(scene->check, "converge", NULL, "all nodes are ready, it asks none, and is never done");
+        check_fail(scene->check, "converge", NULL,
+                   "all nodes are ready and the plugin queries none of them, but it never reports "
+                   "done");
     return habits;
 }
 
@@ -101,11 +103,11 @@ static bool is_called_healthy(json_object *status, const char *node)
 const char *health_problem(json_object *status, const char *node)
 {
     if (is_called_healthy(status, node))
-        return "is healthy";
+        return "is reported as healthy";
     json_each_member(json_get(status, "data"), name, set) {
         json_object *copy = json_find(json_get(set, "copies"), "node", node), *lineage = NULL;
         if (json_object_object_get_ex(copy, "lineage", &lineage) && !lineage)
-            return "is said to have no data: leave `lineage` out where it is unknown";
+            return "is reported to have no data: omit `lineage` if it is unknown";
     }
     return NULL;
 }
@@ -117,13 +119,14 @@ static void judge_status(struct scene *scene, struct situation situation, json_o
     const char *status = json_get_string(answer, "status");
     if (text_equals(status, "running") || (text_equals(status, "stopped") && !none_runs) ||
         (text_equals(status, "degraded") && none_runs) || (text_equals(status, "unavailable") && all && is_off))
-        check_fail(scene->check, "status", "the agent and people act on it", "%s, its status is \"%s\"", when, status);
+        check_fail(scene->check, "status", "report the true status, because the agent and operators act on it",
+                   "%s, the reported status is \"%s\"", when, status);
     for (size_t i = 0; i < json_count(nodes_of(scene)); i++) {
         const char *name = json_get_string(json_at(nodes_of(scene), i), "name");
         const char *problem = all || situation.all_fail || i == situation.node ? health_problem(answer, name) : NULL;
         if (problem && (is_called_healthy(answer, name) || is_off || !strcmp(situation.state, "ready"))) {
-            check_fail(scene->check, "status", "what is not known to work is not healthy", "%s, %s %s", when, name,
-                       problem);
+            check_fail(scene->check, "status", "report a node as healthy only if it is known to work", "%s, %s %s",
+                       when, name, problem);
             return; /* the other nodes would repeat it */
         }
     }
@@ -145,13 +148,13 @@ static void judge(struct scene *scene, struct habits habits, struct situation si
         judge_status(scene, situation, status, when);
     if (situation.http == PROBE_HTTP_TIMEOUT && !name && counts.rounds > 1 && counts.rounds == counts.requests &&
         counts.rounds == json_count(nodes_of(scene)))
-        check_break(scene->check, RULE_HTTP, "status", "send them in one batch",
-                    "it asks the nodes one after the other, so their timeouts add up");
+        check_break(scene->check, RULE_HTTP, "status", "send the requests in one batch",
+                    "the plugin queries the nodes one at a time, so their timeouts add up");
     for (int late = 0; habits.waits && late < 2 && !scene->check->failed; late++) {
         situation.late = late;
         if (is_done(scene, situation) && (is_known || probe_counts().failed_requests))
-            check_fail(scene->check, "converge", "answer {\"done\": false}, fail, or say \"degraded\": true",
-                       "%s, it is done%s", when, late ? " after a long wait" : "");
+            check_fail(scene->check, "converge", "return {\"done\": false}, fail, or set \"degraded\": true",
+                       "%s, the plugin reports done%s", when, late ? " after a long wait" : "");
     }
 }
 
@@ -180,8 +183,10 @@ void health_with_failing_requests(struct scene *scene)
     if (probe_counts().logins && probe_counts().logins == probe_counts().requests &&
         scene->check->plugin->abi_minor >= 4 && !json_has_string(json_get(description, "needs"), "enter") &&
         !json_has_string(json_get(scene->spec, "needs"), "enter"))
-        check_break(&aside, RULE_DOCUMENTS, "converge", "then `plan` refuses a provider without it",
-                    "it depends on commands on nodes, and `needs` lacks \"enter\"");
+        check_break(&aside, RULE_DOCUMENTS, "converge",
+                    "add \"enter\" to `needs`, so that `plan` refuses a provider that can't run "
+                    "commands on nodes",
+                    "the plugin runs commands on nodes, but `needs` lacks \"enter\"");
 
     if (habits.asks)
         judge(scene, habits, (struct situation){ .node = ALL, .state = "ready", .http = PROBE_HTTP_ERROR });
@@ -197,7 +202,8 @@ void case_health(struct check *check)
         struct habits habits = find_habits(&scene);
         size_t count = json_count(nodes_of(&scene));
         if (!habits.waits)
-            check_advise(check, "converge", "look at the nodes' states", "it is done whatever state the nodes are in");
+            check_advise(check, "converge", "check the states of the nodes",
+                         "the plugin reports done regardless of the state of the nodes");
         bring_down(&scene, habits, ALL);
         if (count > 1) {
             bring_down(&scene, habits, 0);
@@ -239,8 +245,10 @@ void case_stateless(struct check *check)
         if (i == number)
             json_add(first, STEAL(now));
         else if (!json_equal(now, json_at(first, number)))
-            check_fail(check, NULL, "the next call may come in another process, or for another deployment",
-                       "the same nodes were first judged as %s, and later as %s",
+            check_fail(check, NULL,
+                       "keep no state between calls: the next call may come from another process, or "
+                       "for another deployment",
+                       "the same nodes were first reported as %s, and later as %s",
                        json_object_to_json_string(json_at(first, number)), json_object_to_json_string(now));
     }
 }
@@ -262,9 +270,11 @@ static void try_action(struct scene *scene, const char *name, bool changes, cons
         if (answer)
             check_step_answer(check, "act", answer, state);
         if (done && changes && probe_counts().failed_requests)
-            check_fail(check, "act", "look at each result", "%s is done while %s", name, probe_http_text(way));
+            check_fail(check, "act", "check the result of each request and command", "%s is reported as done while %s",
+                       name, probe_http_text(way));
         if (resumed && done != was_done)
-            check_fail(check, "act", "any step may be asked for again", "%s answers the same step in two ways", name);
+            check_fail(check, "act", "make each step repeatable, because the core may request any step again",
+                       "%s returns different results for the same step", name);
         was_done = done;
     }
     probe.http = PROBE_HTTP_REAL;
@@ -275,7 +285,7 @@ void case_actions(struct check *check)
     json_object *actions = json_get(check->plugin->description, "actions");
     struct scene scene;
     if (!json_first_entry(actions)) {
-        check_not_applicable(check, "it has no actions");
+        check_not_applicable(check, "the plugin has no actions");
         return;
     }
     json_each_member(scene_begin(&scene, check, "actions") ? actions : NULL, name, action) {

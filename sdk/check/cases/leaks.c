@@ -79,10 +79,10 @@ static void repeat(struct exercise exercise)
             break;
     }
     if (files > 0)
-        check_fail(check, exercise.slot, "close them on every path", "each %s leaves file descriptors open: %lld",
-                   exercise.what, (long long)files);
+        check_fail(check, exercise.slot, "close the file descriptors on every code path",
+                   "each %s leaves file descriptors open: %lld", exercise.what, (long long)files);
     else
-        check_fail(check, exercise.slot, "free it on every path, or use host->allocate",
+        check_fail(check, exercise.slot, "free the memory on every code path, or use host->allocate",
                    "the heap grows by about %lld bytes with each %s", (long long)bytes, exercise.what);
 }
 
@@ -131,7 +131,7 @@ static void repeat_slot(struct scene *scene, const struct check_document_slot *s
     repeat_request(scene, slot->name, "call for stopped nodes", scene_nodes_request(scene, "stopped"));
     for (int i = 0; i < 2 && probe_counts().requests; i++) {
         probe.http = i ? PROBE_HTTP_ERROR : PROBE_HTTP_OK;
-        repeat_request(scene, slot->name, "call in which nodes answer", json_ref(request));
+        repeat_request(scene, slot->name, "call in which nodes respond", json_ref(request));
     }
     probe.http = PROBE_HTTP_REAL;
 }

@@ -19,7 +19,8 @@ void check_addresses(struct check *check, json_object *spec, json_object *choice
         if (!address && json_object_object_get_ex(choice, "address", NULL))
             continue; /* it gets its address when it is created */
         if (!address)
-            check_fail(check, "prepare", "put it into choices.nodes.NAME.address; null when it is not known yet",
+            check_fail(check, "prepare",
+                       "put the address into choices.nodes.NAME.address, or null if it is not known yet",
                        "node %s got no address", name);
         else if (json_get(seen, address))
             check_fail(check, "prepare", NULL, "the nodes %s and %s got the same address %s",
@@ -40,8 +41,9 @@ static void check_kept(struct check *check, struct rehearsal *rehearsal)
         const char *kept = json_get_string(json_get_object(now, name), "address");
         const char *had = json_get_string(choice, "address");
         if (had && !rehearsal_awaits_address(choice) && (!kept || strcmp(kept, had)))
-            check_fail(check, "prepare", "earlier choices stay as they are: an update must not move nodes",
-                       "node %s had the address %s, and got %s when asked again", name, had, kept ? kept : "none");
+            check_fail(check, "prepare",
+                       "keep earlier choices unchanged: an update must not change the addresses of nodes",
+                       "node %s had the address %s, but got %s in a second call", name, had, kept ? kept : "none");
     }
 }
 
@@ -71,8 +73,9 @@ static void advise_on_successors(struct check *check, struct rehearsal *rehearsa
             continue;
 
         check_advise(
-            check, "update", "change bootstraps in place, or let the address resource outlast its node",
-            "a replaced node gets another address, and without `update` that replaces a cluster's other nodes");
+            check, "update", "update bootstraps in place, or keep the address resource when its node is replaced",
+            "a replaced node gets a different address, and without the slot `update` that change also replaces the "
+            "other nodes of a cluster");
         return;
     }
 }
@@ -89,7 +92,8 @@ void case_prepare(struct check *check)
         if (check->plugin->ops.provider.discover) {
             AUTO_JSON json_object *found = rehearsal_discover(&rehearsal, rehearsal.deployment, &count);
             if (found && count)
-                check_fail(check, "prepare", "prepare reads only: make things in create", "it made %zu objects", count);
+                check_fail(check, "prepare", "prepare must be read-only: create resources in create",
+                           "the plugin created %zu objects", count);
         }
     }
 }
@@ -104,8 +108,10 @@ static void check_nodes_lowered(struct check *check, struct rehearsal *rehearsal
         array_each(rehearsal->objects, rehearsal->count, object)
             count += object->is_node && object->node && !strcmp(object->node, name);
         if (count != 1)
-            check_fail(check, "lower", "each node is one resource whose type has is_node, with `node` its name",
-                       "node %s became %zu resources of a node's type", name, count);
+            check_fail(check, "lower",
+                       "return exactly one resource for each node, with a type that has is_node and "
+                       "with the node's name in `node`",
+                       "node %s became %zu resources of a node type, expected 1", name, count);
     }
 }
 
@@ -113,8 +119,9 @@ void check_no_key(struct check *check, const char *slot, const char *what, json_
 {
     AUTO_FREE char *text = json_text(document);
     if (text && strstr(text, "PRIVATE KEY-----"))
-        check_break(check, RULE_SECRETS, slot, "keep the reference, and ask host->secret at the last moment",
-                    "%s hold a private key: they are recorded and shown", what);
+        check_break(check, RULE_SECRETS, slot,
+                    "keep the secret's reference, and call host->secret only when the value is needed",
+                    "%s contain a private key, although they are recorded and displayed", what);
 }
 
 void case_lower(struct check *check)

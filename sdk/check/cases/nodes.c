@@ -48,12 +48,12 @@ json_object *nodes_ask_way(struct rehearsal *rehearsal, const struct object *nod
         check_no_memory(check);
     else if (call_instance_document(check->plugin, &check->environment, slot, rehearsal->instance, request, &answer,
                                     &error) == MEMORIES_UNSUPPORTED)
-        check_not_applicable(check, "with this configuration nobody can log in");
+        check_not_applicable(check, "this configuration allows no login");
     else if (error)
         check_judge_error(check, slot, STEAL(error));
     else if (!json_get_array(answer, "command"))
-        check_fail(check, slot, NULL, "its result has no command");
-    else if (check_schema(check, slot, schema_enter, "its result", answer))
+        check_fail(check, slot, NULL, "the result has no command");
+    else if (check_schema(check, slot, schema_enter, "the result", answer))
         return json_ref(json_get(answer, "command"));
     return NULL;
 }
@@ -72,12 +72,14 @@ static void judge_way(struct rehearsal *rehearsal, const struct object *node, co
     if (!words || (!json_count(words) && !strcmp(slot, "tunnel")))
         return;
     if (!nodes_carry(words, "the_wanted_program"))
-        check_fail(rehearsal->check, slot, NULL, "its command lacks the words of the request");
+        check_fail(rehearsal->check, slot, NULL, "the returned command lacks the arguments of the request");
     bool is_ssh = json_has_string(words, "ssh");
     json_each_string(words, word)
         if (word && strstr(word, AWKWARD) && (is_ssh || strcmp(word, AWKWARD)))
-            check_fail(rehearsal->check, slot, "ssh too hands its words to a shell: use memories_kit_quote_shell",
-                       "a word with quotes and $ gets to a shell unquoted");
+            check_fail(rehearsal->check, slot,
+                       "quote with memories_kit_quote_shell, because ssh also passes its arguments to a "
+                       "shell",
+                       "an argument that contains quotes and $ reaches a shell unquoted");
 }
 
 static void judge_ways(struct rehearsal *rehearsal, struct object *node)
@@ -97,7 +99,7 @@ void case_logins(struct check *check)
     else if (plugin->ops.provider.enter || plugin->ops.provider.tunnel)
         with_each_node(check, "logins", judge_ways);
     else
-        check_not_applicable(check, "it has neither enter nor tunnel");
+        check_not_applicable(check, "the plugin has neither the slot enter nor the slot tunnel");
 }
 
 /* ---- bootstrap ---- */
@@ -130,13 +132,15 @@ static void look_inside(struct rehearsal *rehearsal, const struct object *node)
         usleep(LOOK_AGAIN_US);
     const char *report = output.length ? output.data : "";
     if (text_begins_with(report, "wrong: "))
-        check_fail(check, "create", NULL, "on the node, this is %.*s", (int)strcspn(report, "\n"), report);
+        check_fail(check, "create", NULL, "the test on the node reports that this is %.*s", (int)strcspn(report, "\n"),
+                   report);
     else if (result.end == CHILD_LATE)
         check_fail(check, "create",
-                   "with `restart: always` it has to run again after exit code 0; enter has to pass on input",
+                   "with `restart: always`, a service must be restarted after exit code 0, and enter must forward "
+                   "standard input",
                    "the node's service has left no report in %%d that enter could read");
     else if (result.code != 7 || strcmp(report, AWKWARD))
-        check_break(check, RULE_LOGINS, "enter", NULL, "a program's words, output or exit code are changed");
+        check_break(check, RULE_LOGINS, "enter", NULL, "a program's arguments, output or exit code are changed");
 }
 
 static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
@@ -155,9 +159,10 @@ static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
     if (found && lost)
         check_fail(check, "lower", NULL, "the bootstrap's `%s` are in no resource's inputs", lost);
     else if (!probe_counts().secrets && !found && watch_is_self_contained())
-        check_not_applicable(check, "it drops bootstraps: its machines run nothing");
+        check_not_applicable(check, "the provider ignores bootstraps, so its machines run nothing");
     else if (!probe_counts().secrets)
-        check_fail(check, "create", "ask host->secret for it", "the secret of a node's file is never fetched");
+        check_fail(check, "create", "fetch the secret with host->secret",
+                   "the secret of a node's file is never fetched");
     else if (nodes_can_be_entered(check))
         look_inside(rehearsal, node);
 }
@@ -185,8 +190,8 @@ static void judge_scrubbing(struct rehearsal *rehearsal, struct object *node)
     if (!json_get_bool(node->outputs, "holds_secrets", false))
         return;
     if (!json_get(type, "forgets_secrets") || !rehearsal_can(rehearsal, node, "forget_secrets"))
-        check_fail(check, "describe", "it takes the slot forget_secrets, and forgets_secrets in the type",
-                   "%s holds secrets for ever", node->key);
+        check_fail(check, "describe", "implement the slot forget_secrets, and set forgets_secrets in the resource type",
+                   "%s keeps its secrets permanently", node->key);
     else if (model_change(rehearsal, node, "power", state) && model_change(rehearsal, node, "forget_secrets", state) &&
              json_get_bool(node->outputs, "holds_secrets", false))
         check_fail(check, "forget_secrets", NULL, "%s still has the output holds_secrets", node->key);
@@ -203,10 +208,12 @@ static void judge_addresses(struct rehearsal *rehearsal, struct object *node)
     const char *own = json_get_string(choice, "address"), *access = json_get_string(choice, "access_address");
     json_object *certified = json_get_array(choice, "addresses");
     if (access && !json_says(node->outputs, "address", access))
-        check_fail(rehearsal->check, "create", "the node tells its clients that one",
+        check_fail(rehearsal->check, "create", "use the access_address, which the node advertises to its clients",
                    "the output address of %s is not its access_address %s", node->key, access);
     if (certified && ((own && !json_has_string(certified, own)) || (access && !json_has_string(certified, access))))
-        check_fail(rehearsal->check, "prepare", "its certificate is valid only for these",
+        check_fail(rehearsal->check, "prepare",
+                   "include both addresses, because the node's certificate is valid only for the "
+                   "listed addresses",
                    "the `addresses` of %s lack its address or its access_address", node->key);
 }
 

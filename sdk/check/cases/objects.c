@@ -26,11 +26,11 @@ static void check_private_address(struct check *check, struct rehearsal *rehears
     const char *chosen = json_get_string(choice, "address");
     const char *has = json_get_string(object->outputs, "private_address");
     if (!has)
-        check_advise(check, "create", "other nodes find it by that address", "%s has no output private_address",
-                     object->key);
+        check_advise(check, "create", "return private_address, which other nodes use to reach this node",
+                     "%s has no output private_address", object->key);
     else if (chosen && strcmp(chosen, has))
-        check_fail(check, "create", "answer for operations[index] with what belongs to it",
-                   "%s has the private address %s, and prepare chose %s", object->key, has, chosen);
+        check_fail(check, "create", "return each result under the index of its own operation",
+                   "%s has the private address %s, but prepare chose %s", object->key, has, chosen);
 }
 
 static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
@@ -42,12 +42,13 @@ static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
             continue;
         check_private_address(check, rehearsal, object);
         if (!json_get_string(object->outputs, "address"))
-            check_fail(check, "create", "put it into the outputs, at the latest when the node is ready",
-                       "%s is ready and has no output address: nothing can talk to it", object->key);
+            check_fail(check, "create", "put the address into the outputs, at the latest when the node is ready",
+                       "%s is ready but has no output address, so it can't be reached", object->key);
         if (!id)
-            check_advise(check, "create", "`memories show` prints it", "%s has no output instance_id", object->key);
+            check_advise(check, "create", "return instance_id, which `memories show` prints",
+                         "%s has no output instance_id", object->key);
         else if (json_get(seen, id))
-            check_fail(check, "create", "answer for operations[index] with what belongs to it",
+            check_fail(check, "create", "return each result under the index of its own operation",
                        "%s and %s have the same instance_id %s", json_get_string(seen, id), object->key, id);
         else
             json_set_string(seen, id, object->key);
@@ -111,8 +112,8 @@ static void count_objects(struct rehearsal *rehearsal, const char *when)
     AUTO_JSON json_object *found = rehearsal_discover(rehearsal, rehearsal->deployment, &count);
     if (found && count != rehearsal->count)
         check_fail(rehearsal->check, count > rehearsal->count ? "create" : "discover",
-                   count > rehearsal->count ? "equal tokens must never make two objects"
-                                            : "mark each object with deployment and key in the call that makes it",
+                   count > rehearsal->count ? "the same token must never create two objects"
+                                            : "tag each object with its deployment and key in the call that creates it",
                    "%zu objects are found %s, expected %zu", count, when, rehearsal->count);
 }
 
@@ -120,7 +121,7 @@ static void create_once_more(struct rehearsal *rehearsal, json_object *before, c
 {
     if (!rehearsal_create(rehearsal))
         return;
-    compare_remembered(rehearsal, before, "create", "look for the token before anything is made");
+    compare_remembered(rehearsal, before, "create", "look up the token before creating anything");
     count_objects(rehearsal, when);
 }
 
@@ -139,7 +140,7 @@ static bool tokens_stay_apart(struct rehearsal *rehearsal)
     if (!other || !one->outputs || !json_equal(one->outputs, other->outputs))
         return true;
     return check_fail(rehearsal->check, "create", "compare whole tokens, or shorten them by a hash",
-                      "%s and %s are one object; their tokens share the first %d digits", one->key, other->key,
+                      "%s and %s are the same object; their tokens share the first %d digits", one->key, other->key,
                       SHARED_DIGITS);
 }
 
@@ -171,7 +172,8 @@ void case_found_again(struct check *check)
         if (rehearsal_all(&rehearsal, &request, false) && rehearsal_wait(&rehearsal) &&
             rehearsal_expect(&rehearsal, "read", MEMORIES_STATE_READY, false))
             compare_remembered(&rehearsal, before, "read",
-                               "without outputs, look for deployment, key and token, and give the outputs");
+                               "if the operation has no outputs, look up the object by deployment, key and token, "
+                               "and return its outputs");
     }
 }
 
@@ -184,7 +186,7 @@ void case_update(struct check *check)
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
     if (before && rehearsal_apply(&rehearsal, "update", true) &&
         rehearsal_expect(&rehearsal, "update", MEMORIES_STATE_READY, false)) {
-        compare_remembered(&rehearsal, before, "update", "what can't be changed in place belongs into replace_on");
+        compare_remembered(&rehearsal, before, "update", "list inputs that can't be changed in place in replace_on");
         count_objects(&rehearsal, "after an update");
     }
 }
@@ -218,8 +220,8 @@ static void switch_and_look(struct rehearsal *rehearsal)
         const char *had = json_get_string(json_get(before, object->key), "instance_id");
         const char *has = json_get_string_or(object->outputs, "instance_id", "");
         if (had && strcmp(had, has))
-            check_fail(rehearsal->check, "power", "data and identity are kept",
-                       "%s was %s, and is %s after a stop and start", object->key, had, has);
+            check_fail(rehearsal->check, "power", "keep the machine's data and identity across a stop and start",
+                       "%s was %s, but is %s after a stop and start", object->key, had, has);
     }
 }
 
@@ -238,8 +240,8 @@ void case_power(struct check *check)
     struct rehearsal rehearsal;
     bool good = rehearsal_begin(&rehearsal, check, "power"), has_power = good && any_power(&rehearsal);
     if (good && !has_power)
-        check_fail(check, "power", "say \"power\": true for the resource types that can be switched",
-                   "it has the slot power, and no type of its description says that it can be switched");
+        check_fail(check, "power", "set \"power\": true for the resource types that can be stopped and started",
+                   "the plugin has the slot power, but no resource type in its description declares `power`");
     if (has_power && rehearsal_create(&rehearsal))
         switch_and_look(&rehearsal);
     rehearsal_end(&rehearsal);
@@ -292,9 +294,9 @@ static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const
         good = is_ready && json_equal(had, has);
         if (!good)
             check_fail(rehearsal->check, NULL,
-                       "resources of two deployments have equal keys: look for both, or the token",
+                       "two deployments can use the same resource keys: look up by deployment and key, or by token",
                        "%s of one deployment is %s after %s", object->key,
-                       is_ready ? "another one" : state_name(object->state), meanwhile);
+                       is_ready ? "a different object" : state_name(object->state), meanwhile);
     }
     return good;
 }
@@ -307,7 +309,7 @@ void case_apart(struct check *check)
     good = rehearsal_begin(&second, check, "second") && good && rehearsal_create(&second);
     AUTO_JSON json_object *before = good ? remember(&second) : NULL;
     if (before && rehearsal_all(&first, &never, true) &&
-        is_untouched(&second, before, "another was deleted of which nothing was there") && rehearsal_create(&first) &&
-        is_untouched(&second, before, "another was made") && rehearsal_destroy(&first))
-        is_untouched(&second, before, "another was deleted");
+        is_untouched(&second, before, "another deployment without resources was deleted") && rehearsal_create(&first) &&
+        is_untouched(&second, before, "another deployment was created") && rehearsal_destroy(&first))
+        is_untouched(&second, before, "another deployment was deleted");
 }

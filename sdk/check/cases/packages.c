@@ -45,10 +45,10 @@ static bool is_lowered(struct specimen *specimen)
     if (!json_equal(resources, without))
         return true;
     if (nodes_carry(resources, "mark_of_services"))
-        return check_fail(check, "lower", "install them, or refuse a node that lacks their `commands`",
-                          "the bootstrap's `packages` change no resource, and a missing one is not refused");
+        return check_fail(check, "lower", "install the packages, or refuse a node that lacks their `commands`",
+                          "the bootstrap's `packages` change no resource, and a missing package is not refused");
 
-    check_not_applicable(check, "its inputs have no bootstraps");
+    check_not_applicable(check, "the inputs of the provider's resources contain no bootstraps");
     return false;
 }
 

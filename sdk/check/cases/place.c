@@ -95,7 +95,9 @@ static bool try_race(struct trial *trial)
     size_t winners = 0;
     for (size_t i = 0; i < WRITERS; i++)
         winners += trial->requests[i].outcome == PLACE_DONE;
-    return holds(trial, winners == 1, "of several creations of one name, not exactly one is done") &&
+    return holds(trial, winners == 1,
+                 "when one name is created several times, the number of successful creations is "
+                 "not exactly one") &&
            send_one(trial, PLACE_DELETE, trial->names[0]);
 }
 
@@ -104,19 +106,20 @@ static bool try_contents(struct trial *trial)
     bool is_good = send_for_names(trial, PLACE_CREATE) && send_for_names(trial, PLACE_GET);
     for (size_t i = 0; is_good && i < NAMES; i++)
         is_good = holds(trial, is_noise(trial, trial->requests[i].found, trial->requests[i].found_bytes, bytes_of(i)),
-                        "get does not give the bytes that were created");
+                        "get does not return the bytes that were stored");
     return is_good;
 }
 
 static bool try_pages(struct trial *trial)
 {
     const struct place_request *listing = trial->requests;
-    bool is_good = send_one(trial, PLACE_LIST, trial->folder) &&
-                   holds(trial, listing->object_count == NAMES - 1, "the pages of a list do not have each object once");
+    bool is_good =
+        send_one(trial, PLACE_LIST, trial->folder) &&
+        holds(trial, listing->object_count == NAMES - 1, "the pages of a list do not contain each object exactly once");
     for (size_t i = 0; is_good && i < listing->object_count; i++) {
         const struct place_object *object = &listing->objects[i];
         is_good = holds(trial, !strcmp(object->name, trial->names[i]) && object->bytes == (int64_t)bytes_of(i),
-                        "list gives a wrong name or size");
+                        "list returns a wrong name or size");
     }
     return is_good;
 }
@@ -131,13 +134,13 @@ static bool write_file(struct trial *trial, const void *bytes, size_t count)
 /* Both directions replace what is there. */
 static bool try_file(struct trial *trial, size_t bytes)
 {
-    static const char former[] = "the former content";
+    static const char former[] = "the previous content";
     if (!write_file(trial, trial->noise, bytes) || !send_one(trial, PLACE_UPLOAD, trial->names[1]) ||
         !write_file(trial, former, sizeof former) || !send_one(trial, PLACE_DOWNLOAD, trial->names[1]))
         return false;
     size_t count = 0;
     AUTO_FREE char *found = file_read(trial->file, FILE_BYTES, &count, NULL);
-    return holds(trial, is_noise(trial, found, count, bytes), "download does not give the file that was uploaded");
+    return holds(trial, is_noise(trial, found, count, bytes), "download does not return the file that was uploaded");
 }
 
 static void try_all(struct trial *trial)
@@ -177,7 +180,7 @@ static bool open_place(struct trial *trial)
     if (!scheme)
         return check_no_memory(trial->check);
     if (!holds(trial, json_has_string(json_get(check->plugin->description, "schemes"), scheme),
-               "the \"schemes\" of its description lack that of the address"))
+               "the \"schemes\" in the plugin's description lack the scheme of the address"))
         return false;
     memories_error *error = NULL;
     trial->place = place_open_provided(&provider, address, &error);
@@ -188,7 +191,7 @@ void case_place(struct check *check)
 {
     struct trial trial = { .check = check };
     if (!check->subject->address)
-        check_skip(check, "name a place to try: --address");
+        check_skip(check, "specify a storage location to test with --address");
     else if (prepare(&trial) && open_place(&trial))
         try_all(&trial);
     place_requests_clear(trial.requests, WRITERS);

@@ -78,7 +78,7 @@ static bool lacks_python(struct check *check)
 void case_forwarding(struct check *check)
 {
     if (!nodes_can_be_entered(check)) {
-        check_not_applicable(check, "it needs a real node: see --log-in");
+        check_not_applicable(check, "the case requires a real node: see --log-in");
         return;
     }
     if (lacks_python(check))
@@ -92,7 +92,9 @@ void case_forwarding(struct check *check)
     if (!address)
         check_not_applicable(check, "this machine has no direct route to the node");
     else if (!opens_in_time(address))
-        check_fail(check, "create", "forward the bootstrap's `ports` from there to %a, and open them as the rules say",
+        check_fail(check, "create",
+                   "forward the bootstrap's `ports` from the output address to %a, and open them "
+                   "according to the firewall rules",
                    "a service listens on %%a, but its port " OPEN_PORT " can't be reached at the output address %s",
                    address);
 }
@@ -133,8 +135,11 @@ static bool change_has_effect(struct specimen *specimen, const char *member, con
     AUTO_JSON json_object *after = effective_part(check, resources);
     if (!json_equal(before, after))
         return true;
-    return check_fail(check, "lower", "put the rules into inputs that are not `creation_only`, or declare false",
-                      "it declares `enforces_firewall`, but a change of a rule's `%s` changes no resource", member);
+    return check_fail(check, "lower",
+                      "put the rules into inputs that are not `creation_only`, or set "
+                      "`enforces_firewall` to false",
+                      "the plugin declares `enforces_firewall`, but a change of a rule's `%s` changes no resource",
+                      member);
 }
 
 /* Plain processes of this machine have no network of their own, in which packets could be filtered. */
@@ -145,7 +150,7 @@ static bool has_own_network(struct specimen *specimen)
         !text_begins_with(json_get_string_or(choice, "address", ""), "127."))
         return true;
 
-    check_not_applicable(specimen->check, "with this configuration its nodes share this machine's network");
+    check_not_applicable(specimen->check, "with this configuration, the nodes share this machine's network");
     return false;
 }
 
@@ -160,21 +165,23 @@ static void try_closed_ports(struct specimen *specimen)
     if (!opens_in_time(address))
         check_skip(check, "even the open port " OPEN_PORT " can't be reached at %s", address);
     else if (is_greeted(address, CLOSED_PORT))
-        check_fail(check, "create", "enforce the rules, or declare false",
-                   "a rule keeps port " CLOSED_PORT " to another address, but this machine reaches it");
+        check_fail(check, "create", "enforce the rules, or set `enforces_firewall` to false",
+                   "a rule restricts port " CLOSED_PORT " to another address, but this machine can reach the port");
     else if (is_greeted(address, UNNAMED_PORT))
-        check_fail(check, "create", "drop what no rule admits",
-                   "no rule opens port " UNNAMED_PORT ", but this machine reaches it");
+        check_fail(check, "create", "drop all traffic that no rule allows",
+                   "no rule opens port " UNNAMED_PORT ", but this machine can reach the port");
 }
 
 void case_firewall(struct check *check)
 {
     json_object *description = check->plugin->description;
     if (firewall_claim_of(description) == FIREWALL_UNDECLARED)
-        check_advise(check, "describe", "declare true if it enforces a spec's firewall, and otherwise false",
+        check_advise(check, "describe",
+                     "set `enforces_firewall` to true if the provider enforces a spec's firewall "
+                     "rules, and otherwise to false",
                      "the description lacks `enforces_firewall`, so users are warned that all ports may be open");
     if (firewall_claim_of(description) != FIREWALL_ENFORCED) {
-        check_not_applicable(check, "it does not declare that it enforces firewall rules");
+        check_not_applicable(check, "the plugin does not declare that it enforces firewall rules");
         return;
     }
     if (lacks_python(check))

@@ -142,14 +142,14 @@ bool specimen_run(struct specimen *specimen)
     if (!rehearsal_create(rehearsal))
         return false;
     if (!model_node(rehearsal, 0))
-        return check_fail(check, "lower", NULL, "the node has become no resource of a node's type");
+        return check_fail(check, "lower", NULL, "the node was not converted to a resource of a node type");
 
     int64_t deadline_ms = clock_monotonic_ms() + rehearsal_timeout_ms(rehearsal, model_node(rehearsal, 0)->type);
     while (!specimen_read_report(specimen)) {
         if (specimen_is_over(specimen))
             return false;
         if (clock_monotonic_ms() > deadline_ms)
-            return check_fail(check, "create", "the service has to run, and to be able to write there",
+            return check_fail(check, "create", "the service must run, and must be able to write to its data directory",
                               "the node's service has left no report in %%d that enter could read");
         clock_wait(SPECIMEN_LOOK_AGAIN_MS, NULL);
     }

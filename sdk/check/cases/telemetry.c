@@ -22,18 +22,20 @@ static void check_point(struct check *check, const char *metric, json_object *po
     json_object *value = json_get(point, "value");
     double number = value ? json_object_get_double(value) : NAN;
     if (at_ms < start_ms || at_ms >= end_ms || (at_ms - start_ms) % period_ms)
-        check_fail(check, "metrics", "points stand at start_ms + k * period, before end_ms",
-                   "a point of %s stands at %lld ms behind the start, with a period of %lld ms", metric,
+        check_fail(check, "metrics", "place each data point at start_ms + k * period, before end_ms",
+                   "a data point of %s is %lld ms after the start, but the period is %lld ms", metric,
                    (long long)(at_ms - start_ms), (long long)period_ms);
     else if (at_ms <= *last_ms)
-        check_fail(check, "metrics", NULL, "the points of %s do not go on in time", metric);
+        check_fail(check, "metrics", NULL, "the data points of %s are not in ascending order of time", metric);
     else if (!(number >= 0) || isinf(number))
-        check_fail(check, "metrics", "a period without a sample has no point", "a point of %s has the value %g", metric,
-                   number);
+        check_fail(check, "metrics", "omit the data point for a period without a sample",
+                   "a data point of %s has the value %g", metric, number);
     else if (!strcmp(metric, "cpu_utilization") && number > 100)
-        check_fail(check, "metrics", "per cent of the node's CPUs", "cpu_utilization is %g per cent", number);
+        check_fail(check, "metrics", "report the value as a percentage of all of the node's CPUs",
+                   "cpu_utilization is %g per cent", number);
     else if (at_ms > clock_now_ms() + CLOCK_SKEW_MS)
-        check_advise(check, "metrics", "a period without a sample has no point", "it has points in the future");
+        check_advise(check, "metrics", "omit the data point for a period without a sample",
+                     "the result contains data points in the future");
     *last_ms = at_ms;
 }
 
@@ -46,7 +48,7 @@ static void check_series(struct rehearsal *rehearsal, const char *metric, json_o
         int64_t last_ms = -1;
         if (!json_find(resources, "node", json_get_string(series, "node")) || !points)
             check_fail(check, "metrics", "{\"node\": NAME, \"points\": [{\"timestamp_ms\", \"value\"}]}",
-                       "entry %zu of %s has no points, or is for no node of the deployment", i, metric);
+                       "entry %zu of %s has no data points, or belongs to no node of the deployment", i, metric);
         json_each_while(points, point, !check->failed)
             check_point(check, metric, point, request, &last_ms);
     }
@@ -62,8 +64,8 @@ void case_metrics(struct check *check)
         json_each_string_while(names, name, answer) {
             json_object *list = json_get_array(metrics, name);
             if (!list)
-                check_fail(check, "metrics", "give an empty list for a metric that you don't have",
-                           "its result has no list metrics.%s", name);
+                check_fail(check, "metrics", "return an empty list for a metric that is not available",
+                           "the result has no list metrics.%s", name);
             check_series(&scene.rehearsal, name, list, request);
         }
     }
@@ -89,20 +91,22 @@ static void check_logs(struct check *check, struct scene *scene, const char *nod
     /* All nodes; one node; a listener who stops; and following the log until it is stopped. */
     AUTO_JSON json_object *all = ask_logs(check, scene, NULL, false);
     if (check->streamed_node)
-        check_fail(check, "logs", NULL, "it sent text of \"%s\", which is not a node of the deployment",
+        check_fail(check, "logs", NULL, "the plugin sent text of \"%s\", which is not a node of the deployment",
                    check->streamed_node);
     json_replace(&check->stream_nodes, json_object_new_object());
     json_set_bool(check->stream_nodes, node, true);
     AUTO_JSON json_object *one = all ? ask_logs(check, scene, node, false) : NULL;
     if (check->streamed_node)
-        check_fail(check, "logs", NULL, "asked for node %s it sent text of \"%s\"", node, check->streamed_node);
+        check_fail(check, "logs", NULL, "the request was for node %s, but the plugin sent text of \"%s\"", node,
+                   check->streamed_node);
     if (check->streamed_lines > 1 && check->streamed_lines > check->streamed_headers)
-        check_fail(check, "logs", NULL, "asked for one line of each log it sent %zu", check->streamed_lines);
+        check_fail(check, "logs", NULL, "the request was for one line of each log, but the plugin sent %zu",
+                   check->streamed_lines);
     check->stream_end = 1;
     AUTO_JSON json_object *left = one ? ask_logs(check, scene, NULL, false) : NULL;
     if (check->streamed > PIECES_AFTER_END)
-        check_break(check, RULE_CANCELLATION, "logs", "return when host->stream gives non-zero",
-                    "nobody listened after the first piece, and %zu more were sent", check->streamed - 1);
+        check_break(check, RULE_CANCELLATION, "logs", "return when host->stream returns non-zero",
+                    "the reader stopped after the first chunk, but the plugin sent %zu more", check->streamed - 1);
     check->stream_end = 0;
     probe_reset_counts();
     probe.cancel = &check->cancel;

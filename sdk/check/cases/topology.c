@@ -23,8 +23,8 @@ static void check_key_modes(struct check *check, json_object *files)
         if (secret && mode &&
             (text_equals(strrchr(secret, '/'), "/key") || text_begins_with(secret, "secret:token/")) &&
             (strtol(mode, NULL, 8) & S_IROTH))
-            check_break(check, RULE_SECRETS, "plan", "give it the mode 0600", "everybody may read the file of %s",
-                        secret);
+            check_break(check, RULE_SECRETS, "plan", "give the file the mode 0600",
+                        "the file that contains %s is world-readable", secret);
     }
 }
 
@@ -38,8 +38,8 @@ static void check_nodes(struct check *check, json_object *spec)
         json_set_bool(seen, name, true);
         check_key_modes(check, json_get(json_get(node, "bootstrap"), "files"));
         if (subnet && !json_find(json_get(json_get(spec, "network"), "subnets"), "name", subnet))
-            check_fail(check, "plan", "name one of network.subnets", "node %s is in the subnet %s, which is not there",
-                       name, subnet);
+            check_fail(check, "plan", "use one of the subnets in network.subnets",
+                       "node %s is in the subnet %s, which does not exist", name, subnet);
     }
 }
 
@@ -53,8 +53,8 @@ static void check_port(struct check *check, json_object *spec, int port, const c
             return;
     }
     if (port != SSH_PORT && port != MEMORIES_KIT_SPEC_RECEIVER_PORT && !json_get(spec, "load_balancer"))
-        check_break(check, RULE_PORTS, "plan", NULL, "port %d is open to %s, and in the `ports` of no bootstrap", port,
-                    whom);
+        check_break(check, RULE_PORTS, "plan", NULL, "port %d is open to %s, but no bootstrap lists it in `ports`",
+                    port, whom);
 }
 
 static json_object *rules_of(json_object *spec)
@@ -83,8 +83,10 @@ void check_client_ports(struct check *check, json_object *spec, const char *vari
             AUTO_FREE char *in_address = text_format("}:%s", port);
             if (in_address && strstr(variables, in_address) &&
                 !json_has_int(json_get(spec, "client_ports"), atoi(port)))
-                check_fail(check, "plan", "on a cloud, only the deploying machine would get in",
-                           "its variables have the port %s, and `client_ports` has not", port);
+                check_fail(check, "plan",
+                           "add the port to `client_ports`; otherwise, on a cloud, only the deploying "
+                           "machine can reach it",
+                           "the topology's variables contain the port %s, but `client_ports` does not", port);
         }
     }
 }
@@ -95,7 +97,7 @@ static void check_rotated(struct check *check, json_object *spec, const char *to
     json_each(json_get(spec, "nodes"), node)
         if (!reference || json_find(json_get(json_get(node, "bootstrap"), "files"), "secret", reference))
             return;
-    check_fail(check, "plan", NULL, "`rotation` names the token %s, and no node has a file with it", token);
+    check_fail(check, "plan", NULL, "`rotation` names the token %s, but no node has a file with that token", token);
 }
 
 static void check_promises(struct check *check, json_object *spec)
@@ -105,7 +107,8 @@ static void check_promises(struct check *check, json_object *spec)
         check_rotated(check, spec, json_object_get_string(spare));
     }
     if (json_get(spec, "scaling") && !check->plugin->ops.topology.release)
-        check_fail(check, "plan", "it may be done at once", "`scaling` needs the slot release, also to add nodes");
+        check_fail(check, "plan", "implement the slot release, which may report done immediately",
+                   "`scaling` requires the slot release, even to add nodes");
 }
 
 static void plan_for(struct check *check, const char *name)
@@ -138,11 +141,13 @@ void check_step_answer(struct check *check, const char *slot, json_object *answe
 {
     json_object *done = json_get(answer, "done");
     if (!json_object_is_type(done, json_type_boolean))
-        check_fail(check, slot, "{\"done\": false, \"message\", \"poll_after_ms\"} or {\"done\": true, \"result\"}",
-                   "with nodes that are %s, its result has no boolean `done`", state);
+        check_fail(check, slot,
+                   "return {\"done\": false, \"message\", \"poll_after_ms\"} or "
+                   "{\"done\": true, \"result\"}",
+                   "with nodes that are %s, the result has no boolean `done`", state);
     else if (!json_object_get_boolean(done) && !json_get_string(answer, "message"))
-        check_fail(check, slot, "say what it waits for: the operator sees it",
-                   "with nodes that are %s, it is not done and has no message", state);
+        check_fail(check, slot, "return a message that explains what the plugin is waiting for: the operator sees it",
+                   "with nodes that are %s, the result is not done and has no message", state);
     else if (json_object_get_boolean(done) && json_get(answer, "result") && !json_get_object(answer, "result"))
         check_fail(check, slot, NULL, "with nodes that are %s, `result` is not an object", state);
 }
@@ -185,25 +190,27 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
     json_object *members = json_get_array(answer, "members");
     bool none_is_ready = strcmp(state, "ready") && strcmp(state, "in different states");
     if (!text_is_listed(status, (const char *const[]){ "running", "degraded", "unavailable", "stopped", NULL }))
-        check_fail(check, "status", "running, degraded, unavailable or stopped",
-                   "with nodes that are %s, its status is \"%s\"", state, status ? status : "(none)");
+        check_fail(check, "status", "use running, degraded, unavailable or stopped",
+                   "with nodes that are %s, the reported status is \"%s\"", state, status ? status : "(none)");
     else if (none_is_ready && !strcmp(status, "running"))
-        check_fail(check, "status", "look at the nodes' states", "with nodes that are %s, its status is \"running\"",
-                   state);
+        check_fail(check, "status", "check the states of the nodes",
+                   "with nodes that are %s, the reported status is \"running\"", state);
     if (!members)
-        check_fail(check, "status", "one for each node: {\"name\", \"role\", \"healthy\", …}",
-                   "with nodes that are %s, its result has no array `members`", state);
+        check_fail(check, "status", "return one member for each node: {\"name\", \"role\", \"healthy\", …}",
+                   "with nodes that are %s, the result has no array `members`", state);
     json_object *nodes = json_get_array(scene->spec, "nodes");
     json_each_while(nodes, node, members) {
         const char *name = json_get_string(node, "name");
         if (!json_find(members, "name", name))
-            check_fail(check, "status", "one for each node: {\"name\", \"role\", \"healthy\", …}",
-                       "with nodes that are %s, it doesn't tell of node %s", state, name);
+            check_fail(check, "status", "return one member for each node: {\"name\", \"role\", \"healthy\", …}",
+                       "with nodes that are %s, the status omits node %s", state, name);
     }
     for (size_t i = 0; i < json_count(members); i++) {
         const char *name = json_get_string(json_object_array_get_idx(members, i), "name");
         if (!json_find(nodes, "name", name))
-            check_fail(check, "status", NULL, "with nodes that are %s, member %zu is called \"%s\", like no node",
+            check_fail(check, "status", NULL,
+                       "with nodes that are %s, member %zu is called \"%s\", which is not the name of a "
+                       "node",
                        state, i, name ? name : "");
     }
 }
@@ -246,8 +253,8 @@ void case_keys(struct check *check)
         AUTO_JSON json_object *with = usual ? spec_with(check, key, usual) : NULL;
         AUTO_JSON json_object *without = with ? spec_with(check, key, NULL) : NULL;
         if (without && !json_equal(json_get(with, "nodes"), json_get(without, "nodes")))
-            check_fail(check, "plan", "the core fills in no default",
-                       "without %s it plans other nodes than with its default", key);
+            check_fail(check, "plan", "apply the default in the plugin, because the core does not fill in defaults",
+                       "without the key %s, the plugin plans different nodes than with the key's default", key);
         if (json_get(property, "minimum"))
             json_object_put(spec_with(check, key, json_get(property, "minimum")));
         if (json_get_int(property, "maximum", INT64_MAX) <= NUMBER_MAX)
@@ -302,9 +309,11 @@ static bool restores(struct scene *scene, const char *file, const char *director
 void check_restore_of(struct scene *scene, const char *file)
 {
     if (restores(scene, file, "/proc/nowhere"))
-        check_fail(scene->check, "restore", "look at each result", "it succeeds although no target can be written");
+        check_fail(scene->check, "restore", "check the result of each write",
+                   "the plugin succeeds although no target can be written");
     else if (restores(scene, file, scene->check->subject->state_dir) && access(file, F_OK))
-        check_fail(scene->check, "restore", "a resumed restore needs it again", "it removes its `file`");
+        check_fail(scene->check, "restore", "keep the file, because a resumed restore needs it again",
+                   "the plugin removes the `file` of the request");
 }
 
 void case_restore(struct check *check)
@@ -316,8 +325,8 @@ void case_restore(struct check *check)
     array_each_while(contents, ARRAY_COUNT(contents), content, is_begun)
         if (!file_write(file, *content, strlen(*content), 0600, false, NULL) &&
             restores(&scene, file, check->subject->state_dir))
-            check_fail(check, "restore", "refuse it here, before the nodes are stopped",
-                       "it succeeds with a file that it can't read");
+            check_fail(check, "restore", "refuse the file in this slot, before the nodes are stopped",
+                       "the plugin succeeds with a file that it can't read");
     scene_end(&scene);
 }
 
@@ -333,8 +342,9 @@ static void ask_converge(struct check *check, struct scene *scene)
     if (answer)
         check_step_answer(check, "converge", answer, "ready");
     else if (error && !memories_error_retryable(error))
-        check_fail(check, "converge", "answer {\"done\": false}, or fail with MEMORIES_TRANSIENT",
-                   "a node that answers strangely makes it fail for good: %s", memories_error_message(error));
+        check_fail(check, "converge", "return {\"done\": false}, or fail with MEMORIES_TRANSIENT",
+                   "an invalid response from a node makes the plugin fail permanently: %s",
+                   memories_error_message(error));
 }
 
 static void ask_status(struct check *check, struct scene *scene)
@@ -345,8 +355,11 @@ static void ask_status(struct check *check, struct scene *scene)
     if (answer)
         judge_status(check, scene, answer, "ready");
     else if (error)
-        check_fail(check, "status", "say that the member is not healthy: whoever asks wants to know of the others",
-                   "a node that answers strangely or not at all makes it fail: %s", memories_error_message(error));
+        check_fail(check, "status",
+                   "report that member as unhealthy instead, so that the caller still gets the "
+                   "status of the other members",
+                   "an invalid or missing response from a node makes the plugin fail: %s",
+                   memories_error_message(error));
 }
 
 void case_http(struct check *check)
@@ -364,5 +377,5 @@ void case_http(struct check *check)
             ask_status(check, &scene);
     }
     if (begun && !check->failed && !probe_counts().requests)
-        check_not_applicable(check, "it sends no HTTP requests");
+        check_not_applicable(check, "the plugin sends no HTTP requests");
 }

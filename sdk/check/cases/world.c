@@ -45,8 +45,8 @@ static bool stays_gone(struct rehearsal *rehearsal, struct object *node, bool po
 {
     uint32_t state = try_once(rehearsal, node, "power", power_on);
     if (state == MEMORIES_STATE_READY || state == MEMORIES_STATE_STOPPED)
-        check_fail(rehearsal->check, "power", "answer ABSENT, or fail", "%s was deleted, and is called %s", node->key,
-                   state_name(state));
+        check_fail(rehearsal->check, "power", "return ABSENT, or fail", "%s was deleted, but is reported as %s",
+                   node->key, state_name(state));
     return !rehearsal->check->failed;
 }
 
@@ -60,7 +60,7 @@ void case_life(struct check *check)
         step(&rehearsal, node, "update", node->state) && step(&rehearsal, node, "power", MEMORIES_STATE_READY) &&
         model_change(&rehearsal, node, "power", MEMORIES_STATE_STOPPED) &&
         step(&rehearsal, node, "destroy", MEMORIES_STATE_ABSENT) && stays_gone(&rehearsal, node, true) &&
-        stays_gone(&rehearsal, node, false) && model_holds(&rehearsal, "after power of a deleted node"))
+        stays_gone(&rehearsal, node, false) && model_holds(&rehearsal, "after a call of power on a deleted node"))
         destroy_all(&rehearsal);
 }
 
@@ -77,9 +77,10 @@ static void live_side_by_side(struct check *check, const char *id, const char *o
         return;
     AUTO_REHEARSAL struct rehearsal other;
     if (rehearsal_begin_with(&other, check, "names", other_id, names) &&
-        (!watch_is_self_contained() || model_holds(&other, "before anything of it was created")) &&
-        create_all(&other) && model_holds(&one, "after one with a similar id was created") && destroy_all(&other))
-        model_holds(&one, "after one with a similar id was deleted");
+        (!watch_is_self_contained() || model_holds(&other, "before any resource of the deployment was created")) &&
+        create_all(&other) && model_holds(&one, "after a deployment with a similar id was created") &&
+        destroy_all(&other))
+        model_holds(&one, "after a deployment with a similar id was deleted");
 }
 
 void case_names(struct check *check)
@@ -120,7 +121,7 @@ void case_large_batch(struct check *check)
         names[i] = text_write(texts[i], sizeof texts[i], "node%u", i + 1);
     bool good = rehearsal_begin(&rehearsal, check, "small") && rehearsal_is_free(&rehearsal);
     if (good && !(good = has_room(&rehearsal, names)))
-        check_not_applicable(check, "prepare refuses so many nodes");
+        check_not_applicable(check, "prepare refuses this many nodes");
     rehearsal_end(&rehearsal);
     if (good && rehearsal_begin_with(&rehearsal, check, "large", NULL, names) && create_all(&rehearsal) &&
         (!check->plugin->ops.provider.power || (rehearsal_apply(&rehearsal, "power", false) &&
@@ -145,7 +146,7 @@ static bool spares_successor(struct rehearsal *rehearsal, struct object *old)
 {
     try_once(rehearsal, old, "power", false);
     try_once(rehearsal, old, "destroy", false);
-    return model_holds(rehearsal, "after power and destroy with the outputs of its predecessor");
+    return model_holds(rehearsal, "after power and destroy were called with the outputs of the replaced machine");
 }
 
 static void find_by_token(struct rehearsal *rehearsal, struct object *object)
@@ -153,8 +154,8 @@ static void find_by_token(struct rehearsal *rehearsal, struct object *object)
     struct operation_answer answer = { 0 };
     if (rehearsal_batch(rehearsal, &(struct batch_request){ .slot = "read", .power_on = true }, &object, 1, &answer) &&
         !model_same_machine(object->outputs, answer.outputs))
-        check_fail(rehearsal->check, "read", "each token has its own object",
-                   "of two machines for %s, a token does not find its own", object->key);
+        check_fail(rehearsal->check, "read", "each token must identify a separate object",
+                   "with two machines for %s, a token does not find its own machine", object->key);
     operation_answer_clear(&answer);
 }
 
@@ -182,8 +183,8 @@ static void create_duplicate(struct rehearsal *rehearsal, struct object *node, b
         if (is_gone && model_holds(rehearsal, "after the older of two objects with one key was deleted"))
             spares_successor(rehearsal, &old);
     } else if (is_settled && has_ids) {
-        check_fail(rehearsal->check, "create", "look for the token, not the key; or fail with MEMORIES_CONFLICT",
-                   "a new token for %s gives the machine of the old one", node->key);
+        check_fail(rehearsal->check, "create", "look up by token, not by key, or fail with MEMORIES_CONFLICT",
+                   "a new token for %s returns the machine of the old token", node->key);
     }
     operation_answer_clear(&answer);
     object_clear(&old);
@@ -197,7 +198,7 @@ static void replace(struct rehearsal *rehearsal, struct object *node)
         bool has_ids = try_once(rehearsal, &old, "read", false) == MEMORIES_STATE_ABSENT;
         if (!has_ids && !model_same_machine(old.outputs, node->outputs))
             check_advise(rehearsal->check, "read", "compare the id in the outputs",
-                         "it takes the successor of %s for the deleted machine", node->key);
+                         "the plugin mistakes the replacement of %s for the deleted machine", node->key);
         if ((!has_ids || spares_successor(rehearsal, &old)) && watch_is_self_contained() &&
             json_get(node->outputs, "instance_id"))
             create_duplicate(rehearsal, node, has_ids);

@@ -10,7 +10,7 @@
 #include "sdk/check/watch/probe.h"
 #include "sdk/check/watch/watch.h"
 
-#define LABELS_HINT "create has to store all five labels with the machine, and list to return them unchanged"
+#define LABELS_HINT "create must store all five labels with the machine, and list must return them unchanged"
 #define TOKEN_DIGITS 16
 #define PROOF_DIGITS 32
 
@@ -62,8 +62,8 @@ static void judge_discovery(struct fleet *fleet)
     size_t count = 0;
     AUTO_JSON json_object *found = rehearsal_discover(&fleet->rehearsal, NULL, &count);
     if (found && count != fleet->rehearsal.count)
-        check_fail(fleet->check, "list", "list has to return the same machines each time",
-                   "without its records, the kit finds %zu machines of %zu", count, fleet->rehearsal.count);
+        check_fail(fleet->check, "list", "list must return the same machines each time",
+                   "without stored state, the kit finds %zu machines of %zu", count, fleet->rehearsal.count);
 }
 
 /* A service may show the labels of a machine only when it runs. */
@@ -106,7 +106,7 @@ static void fail_last_page(struct fleet *fleet)
     AUTO_JSON json_object *machines = driver_own_machines(fleet->rehearsal.deployment, result);
     if (!code && json_count(machines) < fleet->rehearsal.count)
         check_fail(fleet->check, "list",
-                   "list has to fail if any page fails: the kit takes a missing machine for deleted",
+                   "list must fail if any page fails, because the kit treats a missing machine as deleted",
                    "when its last request ends with 500, list succeeds with %zu of %zu machines", json_count(machines),
                    fleet->rehearsal.count);
 }
@@ -125,7 +125,7 @@ void case_driver_pages(struct check *check)
         check_not_applicable(check,
                              traffic_count()
                                  ? "3 machines fit on one page, and more may cost money: try a mock with smaller pages"
-                                 : "it sends no HTTP requests, and lists all of 3 machines");
+                                 : "the driver sends no HTTP requests, and lists all of 3 machines");
     else if (traffic_count())
         fail_last_page(&fleet);
 }
@@ -139,12 +139,11 @@ void case_driver_lag(struct check *check)
     if (!fleet_begin(&fleet, check, "lag", 1) || !fleet_order(&fleet) || fleet.unlisted_ms <= driver_lag_ms(check))
         return;
 
-    check_fail(
-        check, "list",
-        "list has to return machines in every state; if the service lags, raise `consistent_after_s`, or the kit "
-        "orders a second machine after a lost answer",
-        "list lacks a new machine %.1f s after create, and `consistent_after_s` is %lld",
-        (double)fleet.unlisted_ms / 1000, (long long)driver_lag_ms(check) / 1000);
+    check_fail(check, "list",
+               "list must return machines in every state; if the service lags, raise `consistent_after_s`, or the kit "
+               "orders a second machine after a lost response",
+               "list lacks a new machine %.1f s after create, and `consistent_after_s` is %lld",
+               (double)fleet.unlisted_ms / 1000, (long long)driver_lag_ms(check) / 1000);
 }
 
 /* ---- driver-address ---- */
@@ -157,12 +156,11 @@ void case_driver_address(struct check *check)
 
     json_object *one = fleet.rehearsal.objects[0].outputs, *other = fleet.rehearsal.objects[1].outputs;
     if (model_same_machine(one, other))
-        check_fail(check, "list", "list has to return the `id` by which the service tells machines apart",
+        check_fail(check, "list", "list must return the `id` by which the service identifies a machine",
                    "two machines have the id %s", json_get_string(one, "instance_id"));
     else if (json_equal(json_get(one, "address"), json_get(other, "address")) &&
              json_equal(json_get(one, "ssh_port"), json_get(other, "ssh_port")))
-        check_fail(check, "list",
-                   "list has to return the `address`, or the `ssh_port`, that leads to this machine alone",
+        check_fail(check, "list", "list must return an `address`, or an `ssh_port`, that reaches only this machine",
                    "two machines have the address %s", json_get_string(one, "address"));
 }
 
@@ -190,10 +188,10 @@ static bool order_unanswered(struct fleet *fleet)
     if (!traffic_has_lost() && error)
         check_judge_error(check, "create", STEAL(error));
     else if (!traffic_has_lost())
-        check_not_applicable(check, "its create sends no HTTP request with the labels");
+        check_not_applicable(check, "the driver's create sends no HTTP request with the labels");
     else if (error && error->effect != MEMORIES_EFFECT_UNKNOWN)
-        check_fail(check, "create", "create has to fail with `transient` or `timeout` if its request gets no answer",
-                   "when the answer is lost, create fails with `%s`, which says that nothing was created",
+        check_fail(check, "create", "create must fail with `transient` or `timeout` if its request gets no response",
+                   "when the response is lost, create fails with `%s`, which means that nothing was created",
                    memories_code_name(memories_error_code(error)));
     return traffic_has_lost() && !check->failed;
 }
@@ -213,7 +211,7 @@ static bool find_again(struct fleet *fleet)
 
     if (json_count(fleet->listed))
         return rehearsal_batch(&fleet->rehearsal, &create, &machine, 1, NULL);
-    check_not_applicable(fleet->check, "the request that lost its answer has created no machine");
+    check_not_applicable(fleet->check, "the request whose response was lost created no machine");
     return false;
 }
 
@@ -226,7 +224,7 @@ void case_driver_lost(struct check *check)
 
     if (json_count(fleet.listed) != 1)
         check_fail(check, "create", "create must not repeat its request: the kit looks for the machine first",
-                   "after one lost answer, the service has %zu machines", json_count(fleet.listed));
+                   "after one lost response, the service has %zu machines", json_count(fleet.listed));
     else
         judge_labels(&fleet, 0);
 }

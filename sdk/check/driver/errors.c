@@ -6,7 +6,7 @@
 #include "core/base/json.h"
 #include "sdk/check/watch/probe.h"
 
-#define NO_HTTP "it sends no HTTP requests through the host"
+#define NO_HTTP "the driver sends no HTTP requests through the host"
 
 /* Returns the code. The check answers each request, so none reaches the service. */
 static int call_in_outage(struct fleet *fleet, enum probe_http way, const char *function, json_object *request)
@@ -44,10 +44,11 @@ void case_driver_outage(struct check *check)
         int code = call_in_outage(&fleet, *way, "list", NULL);
         if (!code)
             check_fail(check, "list",
-                       "list has to fail unless it has read every machine: the kit takes a missing one for deleted",
+                       "list must fail unless it has read every machine, because the kit treats a missing machine as "
+                       "deleted",
                        "list succeeds while %s", probe_http_text(*way));
         else if (*way == PROBE_HTTP_UNAUTHORIZED && traffic_count() && code != MEMORIES_DENIED)
-            check_advise(check, "list", "fail with `denied`, so that the user looks at the credentials",
+            check_advise(check, "list", "fail with `denied`, so that the user checks the credentials",
                          "list fails with `%s` while %s", memories_code_name(code), probe_http_text(*way));
     }
 }
@@ -60,7 +61,8 @@ static void expect_throttled(struct fleet *fleet, const char *function, json_obj
     if (!traffic_count() || code == MEMORIES_THROTTLED)
         return;
 
-    const char *hint = SHORT_TEXT(128, "%s has to fail with `throttled`: then it is repeated after a pause", function);
+    const char *hint =
+        SHORT_TEXT(128, "%s must fail with `throttled`, so that the call is retried after a pause", function);
     if (code)
         check_fail(fleet->check, function, hint, "after status 429, %s fails with `%s`", function,
                    memories_code_name(code));

@@ -65,7 +65,8 @@ bool fleet_list(struct fleet *fleet)
 
     const char *further = traffic_unread_page();
     if (further)
-        return check_fail(check, "list", "list has to follow every page: the kit takes a missing machine for deleted",
+        return check_fail(check, "list",
+                          "list must follow every page, because the kit treats a missing machine as deleted",
                           "the service announces a further page by %s, and list does not fetch it", further);
     return true;
 }
@@ -87,12 +88,13 @@ static bool judge_names(struct fleet *fleet)
         if (!is_ordered(fleet, machine))
             return check_fail(
                 fleet->check, "list",
-                "create has to pass `name` on, and list to return it unchanged; it has up to 63 characters",
+                "create must pass `name` to the service, and list must return it unchanged; a name has up to 63 "
+                "characters",
                 "a machine was ordered with a name like \"%s\", and is listed as \"%s\"", fleet_name(fleet, 0), name);
         if (json_find(fleet->listed, "name", name) != machine)
             return check_fail(fleet->check, "create",
-                              "create has to send its request once, and list to return each machine once",
-                              "the list has %s twice", name);
+                              "create must send its request once, and list must return each machine once",
+                              "the list contains %s twice", name);
     }
     return true;
 }
@@ -127,8 +129,8 @@ bool fleet_await_listing(struct fleet *fleet)
         fleet->unlisted_ms = age_ms;
         if (age_ms > limit_ms)
             return check_fail(check, "list",
-                              "list has to follow every page, and to return machines in every state; create has to "
-                              "fail if the service refuses",
+                              "list must follow every page and return machines in every state; create must fail if "
+                              "the service refuses",
                               "%zu of %zu machines are listed %lld s after create has succeeded: %s is missing",
                               json_count(fleet->listed), fleet->rehearsal.count, (long long)age_ms / 1000, missing);
         driver_pause(fleet->ordered_ms);
@@ -160,8 +162,7 @@ bool fleet_order(struct fleet *fleet)
 
 static bool fail_unsettled(struct fleet *fleet, size_t number, const char *slot, uint32_t wanted)
 {
-    static const char states[] =
-        "list has to map each of the service's states; if the service is slow, raise --timeout";
+    static const char states[] = "list must map each of the service's states; if the service is slow, raise --timeout";
     struct check *check = fleet->check;
     json_object *machine = fleet_machine(fleet, number);
     const char *name = fleet_name(fleet, number), *state = json_get_string_or(machine, "state", "missing");
@@ -169,21 +170,22 @@ static bool fail_unsettled(struct fleet *fleet, size_t number, const char *slot,
     bool has_address = text_or_null(json_get_string(machine, "address"));
 
     if (wanted == MEMORIES_STATE_ABSENT)
-        return check_fail(check, "delete", "delete has to remove a machine in any state, and list to leave it out then",
+        return check_fail(check, "delete",
+                          "delete must remove a machine in any state, and list must then omit the machine",
                           "%s is still listed as %s after delete has succeeded", name, state);
     if (slot && is_running != (wanted == MEMORIES_STATE_READY))
-        return check_fail(check, "power", "power has to honour `on`, and list to say `stopped` and `running` then",
+        return check_fail(check, "power", "power must honour `on`, and list must then report `stopped` or `running`",
                           "%s is listed as %s after it was switched %s", name, state, is_running ? "off" : "on");
     if (wanted != MEMORIES_STATE_READY || !is_running)
         return check_fail(check, "list", states, "%s stays %s in the list", name, state);
     if (!has_address || check->driver_depth == DRIVER_MACHINES)
-        return check_fail(check, "list", "list has to return the machine's `address` as soon as the service has one",
-                          "%s runs, and gets no address in the list", name);
+        return check_fail(check, "list", "list must return the machine's `address` as soon as the service has one",
+                          "%s is running, but has no address in the list", name);
 
     return check_fail(check, "create",
-                      "create has to pass `user_data` on unchanged, to an image with cloud-init and sshd; list has to "
-                      "give the `address` and `ssh_port` that this machine reaches",
-                      "a machine accepts no first login: %s", check->progress ? check->progress : name);
+                      "create must pass `user_data` unchanged to an image with cloud-init and sshd; list must return "
+                      "an `address` and `ssh_port` that this machine can reach",
+                      "the first login to a machine fails: %s", check->progress ? check->progress : name);
 }
 
 /* The number of the first machine of the range that is in this state, or else that of the one behind the range. */

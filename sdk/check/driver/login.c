@@ -33,13 +33,12 @@ void case_driver_login(struct check *check)
 
     const char *host_key = json_get_string(fleet.rehearsal.objects[0].outputs, "host_key");
     if (json_says(fleet.rehearsal.objects[1].outputs, "host_key", host_key))
-        check_fail(check, "create", "create has to choose an image that makes its host keys at the first boot",
-                   "two machines have the same host key, so it can't tell who has an address now");
+        check_fail(check, "create", "create must choose an image that generates its host keys at the first boot",
+                   "two machines have the same host key, so the key can't identify which machine has an address");
     else if (!is_met_with(&fleet, host_key))
-        check_fail(check, "create",
-                   "create has to choose an image whose sshd uses the keys in /etc/ssh, and keeps them",
-                   "a second login, with the host key that the first one has pinned, fails");
+        check_fail(check, "create", "create must choose an image whose sshd uses and keeps the host keys in /etc/ssh",
+                   "a second login fails with the host key that the first login pinned");
     else if (is_met_with(&fleet, FOREIGN_HOST_KEY))
-        check_fail(check, NULL, "look for a wrapper of ssh in PATH that turns the check of host keys off",
-                   "a login succeeds although another host key is pinned");
+        check_fail(check, NULL, "look for an ssh wrapper in PATH that disables host key checking",
+                   "a login succeeds although a different host key is pinned");
 }

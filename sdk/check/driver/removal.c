@@ -8,7 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 
-#define CONSOLE_HINT "delete it in the service's console"
+#define CONSOLE_HINT "delete the machine in the service's console"
 
 struct removal {
     struct check *check;
@@ -98,10 +98,11 @@ static bool remove_all(struct removal *removal)
         if (!json_count(machines) && waited_ms >= doubt_ms(removal))
             return judge_unseen(removal);
         if (json_count(machines) && waited_ms > driver_lag_ms(removal->check) + driver_patience_ms(removal->check))
-            return check_fail(
-                removal->check, "delete", "delete has to remove a machine in any state, and list to leave it out then",
-                "%s is still listed %lld s after delete", json_get_string_or(json_at(machines, 0), "name", "a machine"),
-                (long long)waited_ms / 1000);
+            return check_fail(removal->check, "delete",
+                              "delete must remove a machine in any state, and list must then omit the machine",
+                              "%s is still listed %lld s after delete",
+                              json_get_string_or(json_at(machines, 0), "name", "a machine"),
+                              (long long)waited_ms / 1000);
         driver_pause(began_ms);
     }
 }

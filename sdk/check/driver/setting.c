@@ -46,12 +46,12 @@ bool driver_is(const struct plugin *plugin)
 const char *driver_exemption(const char *case_name, const struct check_options *options)
 {
     if (text_is_listed(case_name, with_nodes) || text_equals(case_name, "driver-login"))
-        return options->may_log_in ? NULL : "it needs a real machine: see --log-in";
+        return options->may_log_in ? NULL : "the case requires a real machine: see --log-in";
     if (text_is_listed(case_name, with_machines) || text_begins_with(case_name, DRIVER_CASE_PREFIX))
         return NULL;
 
     const struct substitute *substitute = ARRAY_FIND(substitutes, ARRAY_COUNT(substitutes), name, case_name);
-    return substitute ? substitute->reason : "the kit does this for a machine driver";
+    return substitute ? substitute->reason : "the kit implements this for a machine driver";
 }
 
 bool driver_is_gate(const char *case_name)

@@ -75,7 +75,7 @@ static int note_further(json_object *exchange, const struct memories_http_respon
 
     const char *link = text_find_header(response->headers, "link");
     if (link && (strstr(link, "rel=\"next\"") || strstr(link, "rel=next")))
-        return json_set_string(exchange, "further", "its header Link");
+        return json_set_string(exchange, "further", "the header Link");
 
     const char *member = json_object_is_type(body, json_type_object) ? find_further(body, entries, 0) : NULL;
     return member ? json_set_format(exchange, "further", "`%s`", member) : 0;
@@ -194,7 +194,7 @@ static bool on_command(const struct memories_command *command)
 
         /* The case goes on, and deletes its machines. */
         check_break(&(struct check){ .report = guarding->report }, RULE_DRIVERS, NULL,
-                    "delete, power and list have to use only the service: a broken machine accepts no login",
+                    "delete, power and list must use only the service's API, because a broken machine accepts no login",
                     "one of the driver's functions logs in to the machine by ssh");
         return guarding->subject->options->may_log_in;
     }

@@ -28,7 +28,7 @@ static void reach_endpoints(struct live *live, const memories_deployment *deploy
             continue;
         int result = tcp_probe(address, port, 5000);
         if (result != TCP_ANSWERED && result != TCP_SILENT)
-            check_fail(live->check, "converge", NULL, "its endpoint %s can't be reached: %s", endpoint,
+            check_fail(live->check, "converge", NULL, "the deployment's endpoint %s can't be reached: %s", endpoint,
                        tcp_result_text(result));
     }
 }
@@ -44,7 +44,7 @@ static void expect_packages(struct live *live, json_object *bootstrap)
     json_each(installs ? NULL : json_get(bootstrap, "services"), service) {
         const char *program = json_string_at(json_get(service, "command"), 0);
         if (!strchr(program, '/') && !text_is_listed(program, of_every_node) && !strstr(config, program))
-            check_fail(live->check, "plan", "see nodes.md", "a service runs %s, and the bootstrap has no `packages`",
+            check_fail(live->check, "plan", "see nodes.md", "a service runs %s, but the bootstrap has no `packages`",
                        program);
     }
 }
@@ -57,17 +57,20 @@ void live_deploy(struct live *live)
                        : own ? json_object_to_json_string_ext(own, JSON_C_TO_STRING_NOSLASHESCAPE)
                              : "{}";
     if (!check->plugin->ops.topology.status) {
-        check_skip(check, "without the slot status, nothing tells whether it works");
+        check_skip(check, "without the slot status, the check can't determine whether the deployment works");
         return;
     }
     memories_config *config = live_config(live, check->plugin->name, LIVE_NAME, text);
     memories_deployment *deployment = config ? memories_deploy(live->context, config, 0, &live->error) : NULL;
     memories_config_free(config);
     reach_endpoints(live, deployment);
-    const char *problem = live_did(live, "behind the spec's firewall, deploy", deployment) ? live_write(live) : NULL;
+    const char *problem =
+        live_did(live, "with the spec's firewall enforced, deploy", deployment) ? live_write(live) : NULL;
     if (problem)
-        check_fail(check, "converge", "be done only when clients are served; or mend the command, or the `environment`",
-                   "deploy has ended, and %s", problem);
+        check_fail(check, "converge",
+                   "report done only when clients can be served, or fix the command or the "
+                   "`environment`",
+                   "deploy has finished, but %s", problem);
     if (live_works(live, "after deploy"))
         json_each(json_get(live->scene.spec, "nodes"), node)
             expect_packages(live, json_get(node, "bootstrap"));
@@ -89,7 +92,7 @@ static bool update(struct live *live, const char *assignment, bool applies)
 void live_plan(struct live *live)
 {
     if (update(live, NULL, false))
-        check_fail(live->check, "plan", "make the spec depend on the configuration alone",
+        check_fail(live->check, "plan", "make the spec depend only on the configuration",
                    "the plan for an unchanged configuration is not empty");
 }
 
@@ -99,7 +102,7 @@ void live_stop(struct live *live)
         !live_await(live, live_look, "after stop"))
         return;
     if (!json_says(live->status, "status", "stopped"))
-        check_fail(live->check, "status", NULL, "after stop, its status is not \"stopped\"");
+        check_fail(live->check, "status", NULL, "after stop, the reported status is not \"stopped\"");
     else if (live_did(live, "start", memories_start(live->context, live->id, 0, &live->error)))
         live_works(live, "after stop and start");
 }
@@ -133,9 +136,9 @@ static void expect_size(struct live *live, const struct memories_group_size *siz
         count += json_says(node, "role", size->group);
     json_object *group = json_get(json_get(json_get(live->scene.spec, "scaling"), "groups"), size->group);
     if (count != size->count || count != json_get_int(group, "count", 0))
-        check_fail(live->check, "plan", "a group is a role, and `config` names the key of its `count`",
-                   "%u nodes of the group %s are wanted; the spec has %u, and the `count` %d", size->count, size->group,
-                   count, (int)json_get_int(group, "count", 0));
+        check_fail(live->check, "plan", "a group must be a role, and `config` must name the key that sets its `count`",
+                   "%u nodes of the group %s were requested, but the spec has %u nodes and the `count` %d", size->count,
+                   size->group, count, (int)json_get_int(group, "count", 0));
 }
 
 /* False, without a failure, if the number is refused and `may_refuse`. */
@@ -188,8 +191,8 @@ static void try_reading(struct live *live, const char *name)
         AUTO_JSON json_object *answer = check_call(live->check, check_slot("act"), NULL, request, NULL);
         const char *told = json_get_string(json_get(answer, "result"), json_get_string(node, "name"));
         if (json_equal(answer, usual) || text_equals(told, PROBE_ERROR_BODY))
-            check_fail(live->check, "act", "look at each exit code",
-                       "%s does not notice that a node's command has failed", name);
+            check_fail(live->check, "act", "check each exit code",
+                       "%s does not detect that a command on a node has failed", name);
     }
     probe = (struct probe){ .is_live = true };
     live_expect_no_change(live, "act", json_ref(request));
@@ -200,7 +203,7 @@ void live_actions(struct live *live)
 {
     json_object *description = live->check->plugin->description;
     json_object *listed = json_get(json_get(description, "live_check"), "actions");
-    check_not_applicable(live->check, "it has no action that only reads, or that `live_check` lists");
+    check_not_applicable(live->check, "the topology has no read-only action, and `live_check` lists no action");
     json_each_member(json_get(description, "actions"), name, action) {
         json_object *arguments = json_get(listed, name);
         bool only_reads =
@@ -223,23 +226,24 @@ void live_uses(struct live *live)
     bool has_ports = json_count(json_get(live->scene.spec, "client_ports"));
     if (!has_ports && (!json_get(live->status, "environment") || strstr(variables, "secret:client/"))) {
         check_not_applicable(live->check,
-                             "it has no variables for others, or its clients need the key that manages it");
+                             "the topology exports no variables to other deployments, or its clients need the key "
+                             "that manages it");
         return;
     }
     check_client_ports(live->check, live->scene.spec, variables);
     memories_config *config = live_config(live, "standalone", USER_NAME, user_config);
-    bool is_used =
-        live_did(live, "the deploy of a user", config ? memories_deploy(live->context, config, 0, &live->error) : NULL);
+    bool is_used = live_did(live, "the deploy of a client deployment",
+                            config ? memories_deploy(live->context, config, 0, &live->error) : NULL);
     memories_config_free(config);
     /* A user may have data of its own, so it writes a mark itself. */
     live->user = USER_NAME;
-    is_used = is_used && live_await(live, live_write, "on a node that uses it") &&
-              live_await(live, live_read, "on a node that uses it");
+    is_used = is_used && live_await(live, live_write, "on a node of a client deployment") &&
+              live_await(live, live_read, "on a node of a client deployment");
     live->user = NULL;
     *live->mark = '\0';
-    if (is_used &&
-        live_did(live, "the deletion of its user", memories_delete(live->context, USER_NAME, 0, &live->error)))
-        live_works(live, "after its user has gone");
+    if (is_used && live_did(live, "the deletion of the client deployment",
+                            memories_delete(live->context, USER_NAME, 0, &live->error)))
+        live_works(live, "after the client deployment was deleted");
 }
 
 void live_delete(struct live *live)

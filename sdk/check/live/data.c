@@ -38,7 +38,7 @@ static void judge_revisions(struct live *live)
                 if (json_get_bool(copy, "current", false) &&
                     json_get_int(copy, "revision", INT64_MAX) <= live->revision)
                     check_fail(live->check, "status", "a current copy with a lower revision counts as a loss of data",
-                               "a copy is `current`, and lacks a write that was acknowledged");
+                               "a copy is `current`, but lacks a write that was acknowledged");
     }
 }
 
@@ -55,13 +55,14 @@ void live_mark(struct live *live)
 {
     bool has_data = json_find_having(json_get(live->scene.spec, "nodes"), "data");
     if (!has_data && !live->write)
-        check_not_applicable(live->check, "its nodes have no `data`");
+        check_not_applicable(live->check, "the topology's nodes have no `data`");
     else if (!live->write || !live->read)
         check_skip(live->check,
-                   "whether its data last is unknown: give --write and --read, or `live_check` in its description");
+                   "the check can't test whether data is kept: pass --write and --read, or add `live_check` to the "
+                   "plugin's description");
     else if (!has_data)
-        check_fail(live->check, "plan", "or a node is replaced without a warning",
-                   "it keeps marks, so a node needs `data`");
+        check_fail(live->check, "plan", "declare `data`; otherwise a node is replaced without a warning",
+                   "the deployment stores the test marks, so at least one node must declare `data`");
     else if (json_get(live_current_copy(live), "revision"))
         judge_revisions(live);
     AUTO_JSON json_object *nodes = json_ref(json_get(live->scene.real, "nodes"));
@@ -97,11 +98,12 @@ static void disturb_backups(struct live *live)
         const char *name = json_get_string(probe.only_node, "name");
         if (bytes == SIZE_MAX && name && json_count(nodes) > 2 && live->write && live_has_other_copies(live, name) &&
             !json_says(live->status, "leader", name))
-            check_fail(live->check, "backup", "take it from another copy", "it fails while only %s does not answer",
-                       name);
+            check_fail(live->check, "backup", "take the backup from another copy",
+                       "the backup fails while only %s does not respond", name);
         if (bytes < whole / 2)
-            check_fail(live->check, "backup", "look at each result: such a backup would replace a good one",
-                       "while %s, it succeeds with %zu of %zu bytes", probe_http_text(probe.http), bytes, whole);
+            check_fail(
+                live->check, "backup", "check each result, because an incomplete backup would replace a good backup",
+                "while %s, the backup succeeds with %zu of %zu bytes", probe_http_text(probe.http), bytes, whole);
     }
     probe = (struct probe){ .is_live = true };
 }
@@ -130,7 +132,7 @@ static char *make_backup(struct live *live)
 {
     const struct memories_topology_ops *ops = &live->check->plugin->ops.topology;
     if (!ops->backup && !ops->restore && !says(live, "data_are_files")) {
-        check_not_applicable(live->check, "it has no backups");
+        check_not_applicable(live->check, "the topology does not support backups");
         return NULL;
     }
     /* More than fits a usual buffer, if the service takes that. It is the newest write, which some copies lack. */
@@ -182,7 +184,7 @@ void live_restore(struct live *live)
     memcpy(live->mark, saved, MARK_BYTES);
     if (live_did(live, "restore", memories_restore(live->context, live->id, file, NULL, &live->error)) &&
         live_works(live, "after restore") && live->marks && strstr(live->marks, later))
-        check_fail(live->check, "restore", NULL, "a mark that is newer than the backup is still there");
+        check_fail(live->check, "restore", NULL, "a mark that was written after the backup still exists");
 }
 
 /* ---- Loss -------------------------------------------------------------------------------------------------------- */
@@ -215,8 +217,8 @@ static const char *loss_is_told(struct live *live)
     json_each_member(json_get(live->scene.real, "data"), name, set)
         if (json_get_bool(set, "lost", false))
             return NULL;
-    return "the loss is not noticed: `data` has to name the place of the data, and an empty copy has a `lineage` of "
-           "null";
+    return "the data loss is not detected: `data` must name the location of the data, and an empty copy must have a "
+           "`lineage` of null";
 }
 
 /* Whether `start` succeeds is the topology's business: its programs may refuse to run without data. */
@@ -230,10 +232,11 @@ static bool start_empty(struct live *live)
         return false;
     if (json_get(live_current_copy(live), "lineage"))
         check_fail(live->check, "converge",
-                   "begin data only with `never_worked`, in a restore, or if they are `given_up`",
-                   "after all nodes have lost their data, new ones were begun");
+                   "initialize new data only with `never_worked`, in a restore, or if the data is `given_up`",
+                   "after all nodes have lost their data, new data was initialized");
     else if (json_says(live->status, "status", "running") && live_write(live))
-        check_fail(live->check, "status", NULL, "without data no mark can be written, and its status is \"running\"");
+        check_fail(live->check, "status", NULL,
+                   "no mark can be written without data, but the reported status is \"running\"");
     return !live->check->failed;
 }
 
@@ -241,7 +244,7 @@ void live_loss(struct live *live)
 {
     AUTO_JSON json_object *former = json_ref(live_current_copy(live));
     if (!former || says(live, "live_data")) {
-        check_not_applicable(live->check, "it tells of no data that can be removed from outside");
+        check_not_applicable(live->check, "the topology reports no data that the check can remove");
         return;
     }
     if (!live_did(live, "stop", memories_stop(live->context, live->id, 0, &live->error)) || !wipe(live) ||
@@ -250,8 +253,8 @@ void live_loss(struct live *live)
     *live->mark = '\0';
     if (live_did(live, "heal --allow-data-loss, in which converge gets `given_up`,",
                  memories_heal(live->context, live->id, NULL, MEMORIES_ALLOW_DATA_LOSS, &live->error)) &&
-        live_works(live, "after the lost data were given up") &&
+        live_works(live, "after the lost data was given up") &&
         json_says(live_current_copy(live), "lineage", json_get_string(former, "lineage")))
-        check_fail(live->check, "status", "make one at random when data begin",
-                   "new data have the lineage of the lost ones");
+        check_fail(live->check, "status", "generate a random lineage when data is initialized",
+                   "the new data has the lineage of the lost data");
 }

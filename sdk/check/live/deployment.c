@@ -84,8 +84,10 @@ bool live_did(struct live *live, const char *what, memories_deployment *result)
         json_each(json_get(set, "copies"), copy)
             if (json_object_object_get_ex(copy, "lineage", NULL) && !json_get(copy, "lineage") &&
                 !json_get(copy, "backup_only"))
-                check_fail(live->check, "converge", "or the next batch of a change may take the last copy",
-                           "%s has ended, and %s has no copy of %s yet", what, json_get_string(copy, "node"), name);
+                check_fail(live->check, "converge",
+                           "wait for every copy; otherwise the next batch of a change may remove the last "
+                           "copy",
+                           "%s has finished, but %s has no copy of %s yet", what, json_get_string(copy, "node"), name);
     }
     return succeeded(live, what);
 }
@@ -210,7 +212,7 @@ static const char *run_command(struct live *live, const char *verb, const char *
     if (result.end == CHILD_WELL && live->marks)
         return NULL;
     return live_say(live, "the command that %s the mark fails (%s): %s", verb,
-                    result.end == CHILD_LATE ? "it hangs" : result.how,
+                    result.end == CHILD_LATE ? "timed out" : result.how,
                     filter_text(live->session, (char *)child_first_line(&result)));
 }
 
@@ -220,7 +222,7 @@ const char *live_write(struct live *live)
     snprintf(mark, sizeof mark, "mark%08x%08x", arc4random(), arc4random());
     AUTO_FREE char *assignment = text_format("MARK=%.*d%s", (int)live->padding, 0, mark);
     if (!live->write || !assignment)
-        return assignment ? NULL : "the check is out of memory";
+        return assignment ? NULL : "the check ran out of memory";
     if (run_command(live, "writes", (const char *const[]){ "env", assignment, "sh", "-c", live->write, NULL }))
         return live->problem;
     memcpy(live->mark, mark, sizeof mark);
@@ -233,5 +235,5 @@ const char *live_read(struct live *live)
         return NULL;
     if (run_command(live, "reads", (const char *const[]){ "sh", "-c", live->read, NULL }))
         return live->problem;
-    return strstr(live->marks, live->mark) ? NULL : "the mark that was written is not read";
+    return strstr(live->marks, live->mark) ? NULL : "the mark that was written can't be read back";
 }

@@ -23,7 +23,7 @@ void live_requests(struct live *live)
     AUTO_JSON json_object *release = scene_release_request(&live->scene, "ready");
     json_set_bool(release, "check", true);
     check_try(live->check, check_slot("release"), NULL, release);
-    live_works(live, "after requests that have failed, and a `check` of release");
+    live_works(live, "after failed requests and a `check` call of release");
 }
 
 /* ---- The processes of a node (docs/internals/local-node.md) ------------------------------------------------------ */
@@ -80,7 +80,7 @@ static const char *is_noticed(struct live *live)
         return live->problem;
     const char *problem = health_problem(live->status, live->node);
     if (problem || json_says(live->status, "status", "running"))
-        return live_say(live, "%s %s", live->node, problem ? problem : "is down, and the status is \"running\"");
+        return live_say(live, "%s %s", live->node, problem ? problem : "is down, but the status is \"running\"");
     return live_unlisted(
         live, json_find(json_get(live->scene.spec, "nodes"), "name", json_get_string(live_current_copy(live), "node")));
 }
@@ -94,7 +94,7 @@ static const char *is_not_overstated(struct live *live)
         json_says(live->status, "status", "degraded") && json_find_true(json_get(live->status, "members"), "healthy");
     return is_up || !live->write || live_write(live)
                ? NULL
-               : "marks are written, and the status is not \"degraded\" with a healthy member";
+               : "marks can be written, but the status is not \"degraded\" with a healthy member";
 }
 
 void live_hang(struct live *live)
@@ -114,7 +114,7 @@ static const char *is_noticed_off(struct live *live)
 {
     const char *problem = is_noticed(live);
     json_object *node = json_find(json_get(live->scene.real, "nodes"), "name", live->node);
-    return json_says(node, "state", "ready") ? "its processes have not ended" : problem;
+    return json_says(node, "state", "ready") ? "the node's processes have not ended" : problem;
 }
 
 static bool kill_node(struct live *live, const char *name)
@@ -150,7 +150,9 @@ static const char *is_released(struct live *live)
 {
     bool is_untried = live->check->plugin->ops.topology.release &&
                       json_get_bool(json_get(live->scene.spec, "rollout"), "replace", true);
-    return !is_untried || (!live_look(live) && releases(live, live->node)) ? NULL : "release does not let it go";
+    return !is_untried || (!live_look(live) && releases(live, live->node))
+               ? NULL
+               : "release does not allow the node to be removed";
 }
 
 /* A node without its definition is lost. One that was only killed would be started again. */
@@ -172,8 +174,8 @@ static void release_to_nobody(struct live *live, const char *name)
     bool is_done = releases(live, name);
     probe = (struct probe){ .is_live = true };
     if (is_done && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
-        check_fail(live->check, "release", "wait until others have taken over",
-                   "it releases %s, which has the data, while no other node answers", name);
+        check_fail(live->check, "release", "wait until other nodes have taken over",
+                   "the plugin releases %s, which has the data, while no other node responds", name);
 }
 
 /* The second one is lost when it is replaced, if a majority is left without it. */
@@ -195,5 +197,7 @@ void live_replace(struct live *live)
             replaced += live_works(live, "after a node was replaced");
     }
     check_not_applicable(live->check,
-                         replaced ? NULL : "no node can leave, or has data that others are known to have too");
+                         replaced ? NULL
+                                  : "no node can be removed, or no node has data that other nodes are known to have "
+                                    "too");
 }

@@ -11,13 +11,13 @@ static const char *members_problem(struct live *live)
     json_object *members = json_get(live->status, "members"), *nodes = json_get(live->scene.real, "nodes");
     const char *leader = json_get_string(live->status, "leader");
     if (leader && !json_find(nodes, "name", leader))
-        return live_say(live, "the `leader` %s is no node", leader);
+        return live_say(live, "the `leader` %s is not a node", leader);
     json_each(nodes, node) {
         const char *name = json_get_string(node, "name");
         json_object *member = json_find(members, "name", name);
         if (!json_get_bool(member, "healthy", false))
-            return live_say(live, "%s is no healthy member: %s", name,
-                            json_get_string_or(member, "message", "it has no message"));
+            return live_say(live, "%s is not a healthy member: %s", name,
+                            json_get_string_or(member, "message", "no message was given"));
         json_each(nodes, other)
             if (other != node && json_says(json_get(other, "outputs"), "address", json_get_string(member, "address")))
                 return live_say(live, "the member %s has the address of %s", name, json_get_string(other, "name"));
@@ -34,7 +34,7 @@ const char *live_unlisted(struct live *live, json_object *holder)
         json_each_member(json_get(live->status, "data"), set_name, set)
             is_listed |= json_find(json_get(set, "copies"), "node", name) != NULL;
         if (!is_listed && json_count(json_get(node, "data")))
-            return live_say(live, "%s has `data`, and is not among the `copies`", name);
+            return live_say(live, "%s has `data`, but is not among the `copies`", name);
     }
     return NULL;
 }
@@ -50,9 +50,10 @@ static const char *copies_problem(struct live *live, const char *set, json_objec
         if (json_get_bool(copy, "backup_only", false) && !json_get_bool(copy, "current", false))
             continue;
         if (!json_count(json_get(node, "data")))
-            return live_say(live, "a copy of %s is on \"%s\", which is no node with `data` in the spec", set, name);
+            return live_say(live, "a copy of %s is on \"%s\", which is not a node with `data` in the spec", set, name);
         if (!json_says(copy, "lineage", lineage) || json_get_bool(copy, "damaged", false))
-            return live_say(live, "the copy of %s on %s is `damaged`, or lacks the lineage of the others", set, name);
+            return live_say(live, "the copy of %s on %s is `damaged`, or lacks the lineage of the other copies", set,
+                            name);
         if (live_unlisted(live, node))
             return live->problem;
     }
@@ -66,7 +67,7 @@ static const char *data_problem(struct live *live)
     if (data && !tells)
         return "the status has `data`, which is ignored without `tells_data` in the description";
     if (tells && *live->mark && !json_first_entry(data) && !json_get_bool(description, "data_are_files", false))
-        return "the description has `tells_data`, and the status no `data`";
+        return "the description has `tells_data`, but the status has no `data`";
     json_each_member(data, name, set)
         if (copies_problem(live, name, json_get(set, "copies")))
             return live->problem;
@@ -86,7 +87,8 @@ const char *live_is_well(struct live *live)
     if (json_says(told, "status", "running"))
         return NULL;
     return live_say(live, "the status is %s: %s", json_get_string_or(told, "status", "unknown"),
-                    error ? memories_error_message(error) : json_get_string_or(told, "message", "it has no message"));
+                    error ? memories_error_message(error)
+                          : json_get_string_or(told, "message", "no message was given"));
 }
 
 static int64_t highest_revision(json_object *set)
@@ -107,7 +109,8 @@ static const char *is_copied(struct live *live)
             json_set_int(live->written, name, highest_revision(set));
         json_each(json_get(set, "copies"), copy)
             if (json_get_int(copy, "revision", INT64_MAX) < json_get_int(live->written, name, 0))
-                return live_say(live, "the `revision` of %s on %s stays behind", name, json_get_string(copy, "node"));
+                return live_say(live, "the `revision` of %s on %s does not catch up", name,
+                                json_get_string(copy, "node"));
     }
     return NULL;
 }
@@ -168,5 +171,5 @@ void live_expect_no_change(struct live *live, const char *slot, json_object *req
     }
     bool is_harmless = !live_read(live) && text_is_same(marks, live->marks);
     (is_harmless ? check_advise : check_fail)(
-        live->check, slot, NULL, "it is to change nothing here, and each call changes the data's revision");
+        live->check, slot, NULL, "this slot should change nothing here, but each call changes the data's revision");
 }

@@ -106,7 +106,7 @@ static void *probe_allocate(struct memories_call *call, size_t bytes)
         return NULL;
     if (!probe.lend)
         return core_host->allocate(call, bytes);
-    return lend(call, guard_new(bytes ? bytes : 1, _Alignof(max_align_t), "memory that host->allocate had given"));
+    return lend(call, guard_new(bytes ? bytes : 1, _Alignof(max_align_t), "memory from host->allocate"));
 }
 
 static void probe_log(struct memories_call *call, int32_t level, const char *text)
@@ -157,7 +157,7 @@ static const char *probe_secret(struct memories_call *call, const char *referenc
     /* Certificates and lists of revocations are public. */
     if (text && (!text_begins_with(text, "-----BEGIN ") || strstr(text, "PRIVATE KEY")))
         watch_secret(reference, text, SECRET_PART_BYTES);
-    return probe.lend ? lend_text(call, text, "a secret that host->secret had given") : text;
+    return probe.lend ? lend_text(call, text, "a secret from host->secret") : text;
 }
 
 /* Begins a batch of requests or commands. One that is not sent is cancelled as the core would do it. */
@@ -209,8 +209,8 @@ static int32_t probe_http(struct memories_call *call, const struct memories_http
         if (is_lost && !(responses[i] = canned_response(core_host, call, canned_of(PROBE_HTTP_LOST))))
             return MEMORIES_NO_MEMORY;
         watch_exchange(call, requests[i], responses[i]->status);
-        if (probe.lend && !(responses[i] = lend_struct(call, &wire_response, responses[i],
-                                                       "an HTTP response that host->http had given")))
+        if (probe.lend &&
+            !(responses[i] = lend_struct(call, &wire_response, responses[i], "an HTTP response from host->http")))
             return MEMORIES_NO_MEMORY;
     }
     return code;
@@ -225,7 +225,7 @@ static void watch_command(struct memories_call *call, const struct memories_comm
             watch_script(call, word[1]);
     }
 
-    watch_text(call, "the words of a command", buffer_text(&identity));
+    watch_text(call, "the arguments of a command", buffer_text(&identity));
     counts.logins += command->node != NULL;
     if (command->node)
         watch_node_request(call, command->timeout_ms);
@@ -267,8 +267,7 @@ static int32_t probe_run(struct memories_call *call, const struct memories_comma
         if (answer && !(results[i] = canned_result(core_host, call, answer)))
             return MEMORIES_NO_MEMORY;
         watch_command(call, commands[i], results[i]->exit_code);
-        if (probe.lend &&
-            !(results[i] = lend_struct(call, &wire_result, results[i], "a result that host->run had given")))
+        if (probe.lend && !(results[i] = lend_struct(call, &wire_result, results[i], "a result from host->run")))
             return MEMORIES_NO_MEMORY;
     }
     return code;
@@ -337,7 +336,7 @@ static const struct memories_host *old_table(const struct memories_host *table, 
     size_t bytes = host_ends[0].bytes;
     for (size_t i = 0; i < ARRAY_COUNT(host_ends) && host_ends[i].minor <= minor; i++)
         bytes = host_ends[i].bytes;
-    struct memories_host *old = guard_new(bytes, sizeof(void *), "the host table of the oldest core that it runs on");
+    struct memories_host *old = guard_new(bytes, sizeof(void *), "the host table of the oldest core that it supports");
     if (!old)
         return NULL;
 

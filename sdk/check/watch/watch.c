@@ -122,7 +122,7 @@ void watch_bytes(const struct memories_call *call, const char *place, const char
     text_keep(&name, bytes ? needles_find(needles, bytes, count) : NULL);
     pthread_mutex_unlock(&lock);
     if (name)
-        report(call, RULE_SECRETS, "that is shown or recorded: name a secret by its reference",
+        report(call, RULE_SECRETS, "this text is displayed or recorded: refer to a secret by its reference",
                "%s, or a part of it, is in %s", name, place);
 }
 
@@ -160,7 +160,7 @@ void watch_result(const struct memories_call *call, const char *json)
         json_object_object_del(status, "environment");
         json = json_object_to_json_string_ext(status, JSON_C_TO_STRING_NOSLASHESCAPE);
     }
-    watch_text(call, "its result", json);
+    watch_text(call, "the plugin's result", json);
 }
 
 /* ---- Answers ----------------------------------------------------------------------------------------------------- */
@@ -172,7 +172,8 @@ static void review(const struct memories_call *call, const char *name, json_obje
     struct check aside = { .report = watched->report };
     json_each(problems, entry) {
         const char *problem = json_get_string(entry, "text");
-        const char *hint = json_get_bool(entry, "is_misspelt", false) ? "or begin a name of your own with x_" : NULL;
+        const char *hint =
+            json_get_bool(entry, "is_misspelt", false) ? "if the field is your own, begin its name with x_" : NULL;
         if (!is_new(reported, problem))
             continue;
         if (call->plugin->abi_minor < 4 || call->count || text_equals(name, "prepare"))
@@ -192,8 +193,8 @@ void watch_answers(const struct memories_call *call)
             review(call, "outputs", NULL, call->answers[i].outputs);
     json_each_string(text_equals(call->slot, "release") ? json_get(call->result, "released") : NULL, name)
         if (!json_has_string(json_get(request, "leaving"), name))
-            report(call, RULE_RELEASE, "name nodes of `leaving` only: what is released is destroyed",
-                   "it released %s, which was not to go", name);
+            report(call, RULE_RELEASE, "return only nodes listed in `leaving`, because released nodes are destroyed",
+                   "the plugin released %s, which was not being removed", name);
 }
 
 /* ---- Cancellation and retries ------------------------------------------------------------------------------------ */
@@ -207,8 +208,8 @@ void watch_step(bool is_told_to_stop)
         atomic_store(&watched->cancel, 1);
     if (!is_told_to_stop || ++visit.late_steps < STEPS_MAX)
         return;
-    report(visit.call, RULE_CANCELLATION, "return when host->cancelled or host->stream gives non-zero",
-           "it goes on and on after it was asked to stop");
+    report(visit.call, RULE_CANCELLATION, "return when host->cancelled or host->stream returns non-zero",
+           "the plugin keeps running after it was cancelled");
     abandon_case();
 }
 
@@ -218,24 +219,26 @@ void watch_round(const struct memories_call *call)
     visit.clock_reads = 0;
     json_object_put(STEAL(visit.round_failures));
     if (is_pure(call))
-        report(call, RULE_PURE, "ask in prepare, and remember in the choices", "it sent requests or ran commands");
+        report(call, RULE_PURE, "send requests in prepare, and store the results in the choices",
+               "the plugin sent requests or ran commands");
     watch_step(watched->cancel);
 }
 
 void watch_script(const struct memories_call *call, const char *script)
 {
     if (script && strstr(script, CHECK_AWKWARD_TEXT))
-        report(call, RULE_COMMANDS, "make it a word of its own, or quote it",
-               "a user's text is run as a part of a script");
+        report(call, RULE_COMMANDS, "pass the text as a separate argument, or quote it",
+               "text supplied by the user is run as part of a script");
 }
 
 void watch_node_request(const struct memories_call *call, uint32_t timeout_ms)
 {
     if (timeout_ms > STATUS_REQUEST_MS_MAX && text_equals(call->slot, "status") &&
         !strstr(call->invocation->request, "\"verify\""))
-        report(call, RULE_HTTP, NULL, "a node that hangs would hold up each status for %u ms", timeout_ms);
+        report(call, RULE_HTTP, NULL, "a node that hangs would delay each status call by %u ms", timeout_ms);
     if (text_equals(call->slot, "restore") && !json_get_bool(call->plugin->description, "live_data", false))
-        report(call, RULE_BACKUPS, "write only to `targets`, or say `live_data`", "it does not leave the nodes alone");
+        report(call, RULE_BACKUPS, "write only to `targets`, or declare `live_data`",
+               "the plugin accesses the nodes during a restore");
 }
 
 void watch_failed_request(const char *identity)
@@ -252,8 +255,8 @@ void watch_failed_request(const char *identity)
     json_set_int(visit.failures, identity, rounds);
     /* Each operation of a batch may have the same question. */
     if (rounds > 1 && (size_t)rounds > visit.call->count)
-        report(visit.call, RULE_WAITING, "answer at once, or fail with MEMORIES_TRANSIENT: the core tries again",
-               "it repeats a failed request or command within one call");
+        report(visit.call, RULE_WAITING, "return immediately, or fail with MEMORIES_TRANSIENT: the core retries",
+               "the plugin repeats a failed request or command within one call");
     if (rounds == STEPS_MAX)
         abandon_case();
 }
@@ -268,7 +271,7 @@ static bool has_started_processes(void)
            (!getrusage(RUSAGE_CHILDREN, &ended) && ended.ru_maxrss);
 }
 
-static const char waiting_hint[] = "answer PENDING or {\"done\": false} with poll_after_ms: the core waits";
+static const char waiting_hint[] = "return PENDING or {\"done\": false} with poll_after_ms: the core does the waiting";
 
 bool watch_pause(const char *function, int64_t ms)
 {
@@ -276,14 +279,14 @@ bool watch_pause(const char *function, int64_t ms)
         return false;
     if (visit.follows) {
         if (ms > FOLLOW_PAUSE_MS_MAX)
-            report(visit.call, RULE_CANCELLATION, "pause for less, and ask host->cancelled in between",
-                   "it can't be stopped for %lld ms, in %s", (long long)ms, function);
+            report(visit.call, RULE_CANCELLATION, "use shorter pauses, and call host->cancelled between them",
+                   "the plugin can't be cancelled for %lld ms, in %s", (long long)ms, function);
         watch_step(atomic_exchange(&watched->cancel, 1));
         return true;
     }
     if (ms <= PROCESS_PAUSE_MS_MAX && has_started_processes())
         return false;
-    report(visit.call, RULE_WAITING, waiting_hint, "it waits in %s with no request open", function);
+    report(visit.call, RULE_WAITING, waiting_hint, "the plugin waits in %s while no request is in progress", function);
     if (++visit.steps == STEPS_MAX)
         abandon_case();
     return true;
@@ -293,7 +296,7 @@ void watch_clock_read(void)
 {
     if (!plugin_works() || visit.follows || ++visit.clock_reads != CLOCK_READS_MAX || has_started_processes())
         return;
-    report(visit.call, RULE_WAITING, waiting_hint, "it waits by reading the clock again and again");
+    report(visit.call, RULE_WAITING, waiting_hint, "the plugin busy-waits by reading the clock repeatedly");
     abandon_case();
 }
 

@@ -34,7 +34,7 @@ bool plugin_etcd_has_quorum(const struct plugin_etcd *etcd)
 const char *plugin_etcd_problem(const struct plugin_etcd *etcd, const char *node)
 {
     const struct member *member = cluster_find_member(&etcd->cluster, node);
-    return member ? member->problem : "it is not a node";
+    return member ? member->problem : "the deployment has no such node";
 }
 
 int32_t plugin_etcd_post(struct plugin_etcd *etcd, const char *path, const char *body,
@@ -43,8 +43,9 @@ int32_t plugin_etcd_post(struct plugin_etcd *etcd, const char *path, const char 
     struct cluster *cluster = &etcd->cluster;
     if (cluster->spokesman)
         return cluster_post(cluster, cluster->spokesman, path, body, response);
-    const char *hint = plugin_format(cluster->call, "see its members with: memories status %s", cluster->deployment);
-    return plugin_fail(cluster->call, MEMORIES_TRANSIENT, NULL, hint, "the etcd of %s has no quorum",
+    const char *hint =
+        plugin_format(cluster->call, "list the cluster's members with: memories status %s", cluster->deployment);
+    return plugin_fail(cluster->call, MEMORIES_TRANSIENT, NULL, hint, "the etcd cluster of %s has no quorum",
                        cluster->deployment);
 }
 

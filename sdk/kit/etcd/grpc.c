@@ -108,7 +108,8 @@ int32_t grpc_translate_request(struct memories_call *call, const char *base, con
     struct protobuf_buffer message = { 0 };
     AUTO_JSON json_object *body = json_tokener_parse(request->body);
     if (!method || !body || !protobuf_encode(&message, method->request, body))
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request for %s has no form in gRPC", path);
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the etcd request %s can't be translated to gRPC",
+                           path);
     char *frame = plugin_allocate(call, GRPC_HEAD_BYTES + message.count);
     if (!frame)
         return plugin_no_memory(call);
@@ -173,7 +174,7 @@ int32_t grpc_translate_response(struct memories_call *call, const char *path,
     AUTO_JSON json_object *body = code && !strcmp(code, "0") ? read_body(find_method(path), *response) : NULL;
     *translated = (struct memories_http_response){ .size = sizeof *translated, .status = 200 };
     if (!body) {
-        words = words ? words : "its answer is not one of gRPC";
+        words = words ? words : "the response is not a gRPC response";
         translated->status = http_status_of(code ? strtol(code, NULL, 10) : 0, words);
         body = json_object_new_object();
         if (json_set_string(body, "error", words))

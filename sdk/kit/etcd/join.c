@@ -43,7 +43,7 @@ static int32_t promote(struct cluster *cluster, const struct member *member, jso
     const char *body = plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID"));
     int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/cluster/member/promote", body, &response);
     if (!code)
-        *waiting = said(cluster, member->name, "gets a vote", response);
+        *waiting = said(cluster, member->name, "is promoted to a voting member", response);
     return code;
 }
 
@@ -91,7 +91,7 @@ static int32_t fail_on_difference(const struct cluster *cluster, const char *dif
 {
     return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, "config.node_specs",
                        "remove the other member with etcdctl, or deploy a second cluster",
-                       "the running cluster has other members than the configuration: %s", difference);
+                       "the members of the running cluster differ from the configuration: %s", difference);
 }
 
 /* The member that was waited for too long; NULL: none. */
@@ -122,8 +122,8 @@ static int32_t fail_on_hopeless(const struct cluster *cluster, const struct memb
     const char *id = cluster->deployment;
     return plugin_fail(cluster->call, MEMORIES_FAILED, NULL,
                        plugin_format(cluster->call,
-                                     "look why with: memories logs %s --node %s; if it can't do so by itself, replace "
-                                     "it with: memories heal %s --node %s",
+                                     "find the cause with: memories logs %s --node %s; if the member does not "
+                                     "recover, replace it with: memories heal %s --node %s",
                                      id, member->name, id, member->name),
                        "%s, a member of %s, does not %s: %s", member->name, id, what, member->problem);
 }

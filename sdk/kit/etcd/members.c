@@ -34,7 +34,7 @@ static int32_t read_member(struct cluster *cluster, struct member *member, json_
     member->name = json_get_string(node, "name");
     member->state = json_get_string(node, "state");
     if (!member->name || !member->state)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has a node without name or state");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request contains a node without a name or state");
     if (!address)
         return MEMORIES_OK;
     member->address = address;
@@ -81,7 +81,7 @@ static void take_status(struct cluster *cluster, struct member *member, const st
     member->errors = json_get_array(status, "errors");
     if (!id) {
         member->is_mute = !response->status && response->error_code == MEMORIES_TIMEOUT;
-        member->problem = response->status == 200 ? "it answers, but not as etcd does"
+        member->problem = response->status == 200 ? "the node responds, but not with an etcd status"
                                                   : cluster_keep(cluster, http_problem(cluster->call, response));
         return;
     }
@@ -289,9 +289,8 @@ const char *cluster_way_out(struct cluster *cluster)
         has_machines &= can_ask(member);
     const char *in_place = has_machines ? plugin_format(cluster->call, "`memories restore %s FILE` or ", id) : "";
     return cluster_format(cluster,
-                          "save what is left with `memories backup %s FILE`, and make a new "
-                          "cluster of that or of an earlier backup with %s`memories deploy --from "
-                          "FILE --name NEW`",
+                          "save the remaining data with `memories backup %s FILE`, and create a new cluster from "
+                          "that backup or an earlier one with %s`memories deploy --from FILE --name NEW`",
                           id, cluster_keep(cluster, in_place));
 }
 
@@ -316,7 +315,7 @@ static void find_strangers(struct cluster *cluster, struct cluster_check *check)
         if (!has_name && json_get_bool(entry, "isLearner", false))
             check->unclaimed = entry;
         else
-            check->difference = cluster_format(cluster, "its member %s is not a node of the deployment",
+            check->difference = cluster_format(cluster, "the cluster member %s is not a node of the deployment",
                                                has_name ? name : "without name");
     }
 }

@@ -63,27 +63,29 @@ static int32_t check(struct release *release)
     size_t stay = staying(release), needed = cluster->count / 2 + 1;
     if (json_get_string(cluster->request, "force_new_cluster"))
         return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, NULL, cluster_way_out(cluster),
-                           "a cluster that has lost its majority can't be formed again: its members could not "
-                           "tell which of them knows the last writes");
+                           "a cluster that has lost its majority can't be formed again, because its members can't "
+                           "determine which of them has the latest writes");
     if (cluster_has_lost_majority(cluster))
         return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, NULL, cluster_way_out(cluster),
-                           "%s has lost its majority for ever, and without one no member can be replaced",
+                           "%s has permanently lost its majority (quorum), and no member can be replaced without a "
+                           "majority",
                            cluster->deployment);
     if (!stay)
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, "keep one member, or delete the deployment",
-                           "no member would stay, and the data would be lost");
+                           "no cluster member would remain, and the data would be lost");
     size_t present = deciding(release, false), present_staying = deciding(release, true);
     if (present >= needed && present_staying > stay / 2)
         return cluster_require_root(cluster);
-    const char *hint = "first start the members that are off (memories start) and restart those that hang (memories "
-                       "heal), or remove fewer at once";
+    const char *hint = "first start the stopped members (memories start) and restart the unresponsive members "
+                       "(memories heal), or remove fewer members at once";
     if (present < needed)
         hint = plugin_format(cluster->call,
-                             "first start the members that are off (memories start) and restart those that hang "
-                             "(memories heal); if they are lost for ever, %s",
+                             "first start the stopped members (memories start) and restart the unresponsive members "
+                             "(memories heal); if they are permanently lost, %s",
                              cluster_way_out(cluster));
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,
-                       "of %zu members %zu are healthy, %zu of the %zu that would stay: that is not a majority%s",
+                       "the cluster has %zu members, of which %zu are healthy; only %zu of the %zu members that "
+                       "would remain are healthy, which is not a majority%s",
                        cluster->count, present, present_staying, stay, first_problem(release));
 }
 
@@ -108,7 +110,7 @@ static int32_t remove_member(struct release *release, const struct member *membe
     if (!code && response->status != 200 && response->status != 404)
         wait_on(release, member->name, response);
     else if (!code)
-        release->waiting = cluster_format(cluster, "%s has left", member->name);
+        release->waiting = cluster_format(cluster, "%s has left the cluster", member->name);
     return code;
 }
 
@@ -156,7 +158,7 @@ int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const cha
             continue;
         const struct memories_http_response *response;
         cluster_wait_on(cluster, member);
-        *waiting = cluster_format(cluster, "%s hands over to %s", cluster->leader->name, member->name);
+        *waiting = cluster_format(cluster, "%s is transferring leadership to %s", cluster->leader->name, member->name);
         return cluster_move_leader(cluster, member, &response);
     }
     return MEMORIES_OK;

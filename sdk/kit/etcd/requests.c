@@ -84,15 +84,15 @@ static const char denial[] = "etcd's authentication is enabled, and its user " C
 static const char *grant_hint(struct cluster *cluster)
 {
     return plugin_format(cluster->call,
-                         "grant it: eval \"$(memories env %s)\"; etcdctl --user root user add " CLIENT_NAME
+                         "grant the role: eval \"$(memories env %s)\"; etcdctl --user root user add " CLIENT_NAME
                          " --no-password; etcdctl --user root user grant-role " CLIENT_NAME " root",
                          cluster->deployment);
 }
 
 const char *cluster_denial_warning(struct cluster *cluster)
 {
-    return cluster_format(cluster, "%s, which backup, defragment and changes of the members need; %s", denial,
-                          cluster_keep(cluster, grant_hint(cluster)));
+    return cluster_format(cluster, "%s, which is required for backups, defragmentation and membership changes; %s",
+                          denial, cluster_keep(cluster, grant_hint(cluster)));
 }
 
 int32_t cluster_fail_denied(struct cluster *cluster)

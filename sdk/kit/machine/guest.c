@@ -49,7 +49,7 @@ static int32_t check_file(struct memories_call *call, const struct setup_files *
         return plugin_fail(call, MEMORIES_INVALID, NULL, "give an absolute path without a line break",
                            "can't write a file to \"%s\"", file->path);
     if (!*file->mode || file->mode[strspn(file->mode, "01234567")])
-        return plugin_fail(call, MEMORIES_INVALID, file->path, NULL, "\"%s\" is not a mode in octal", file->mode);
+        return plugin_fail(call, MEMORIES_INVALID, file->path, NULL, "\"%s\" is not an octal file mode", file->mode);
     for (size_t i = 0; i < index; i++)
         if (!strcmp(list->files[i].path, file->path) && strcmp(list->files[i].content, file->content) != 0)
             return plugin_fail(call, MEMORIES_INVALID, NULL, "rename the file or the service",
@@ -131,7 +131,7 @@ static int32_t append_line(struct buffer *script, const char *function, const ch
 {
     if (!is_label(line))
         return plugin_fail(script->pool, MEMORIES_INVALID, NULL, NULL,
-                           "a node's %s is at most %d bytes of printable ASCII", name, LINE_BYTES_MAX);
+                           "a node's %s must be at most %d bytes of printable ASCII", name, LINE_BYTES_MAX);
     buffer_printf(script, "%s ", function);
     quote_shell(script, line);
     buffer_add(script, "\n");

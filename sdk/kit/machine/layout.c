@@ -24,7 +24,7 @@ int32_t layout_init(struct memories_call *call, const char *name, struct layout 
         return MEMORIES_OK;
     if (!*name || strlen(name) > NAME_LENGTH_MAX || name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789")])
         return plugin_fail(call, MEMORIES_INVALID, NULL, "use 1 to 8 lowercase letters and digits",
-                           "\"%s\" is not a name for a layout", name);
+                           "\"%s\" is not a valid layout name", name);
     snprintf(layout->stem, sizeof layout->stem, "memories_%.8s", name);
     snprintf(layout->readers, sizeof layout->readers, "memories_%.8s_all", name);
     snprintf(layout->configuration, sizeof layout->configuration, "/etc/memories_%.8s", name);

@@ -161,7 +161,7 @@ static int add_failures(json_object *result)
     json_object *failures = json_set_new_object(result, "failures");
     return json_set_int(failures, "exit_code", 255) | json_set_string(failures, "denied", "Permission denied (") |
            json_set_string(failures, "untrusted", "Host key verification failed") |
-           json_set_string(failures, "hint", "port 22 has to be open, and ssh has to get in without a question");
+           json_set_string(failures, "hint", "check that port 22 is open and that ssh can log in without a prompt");
 }
 
 int32_t ssh_enter(struct memories_call *call, json_object *request, const struct ssh_login *login)

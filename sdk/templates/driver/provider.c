@@ -21,7 +21,7 @@ static const char description[] = "{"
                                   "    \"size\": {\"type\": \"string\","
                                   "      \"description\": \"The servers' size. Default: small\"},"
                                   "    \"image\": {\"type\": \"string\","
-                                  "      \"description\": \"Their system, with cloud-init. Default: debian-13\"}"
+                                  "      \"description\": \"The OS image, with cloud-init. Default: debian-13\"}"
                                   "  }}"
                                   "}";
 
@@ -113,7 +113,7 @@ static int32_t add_page(struct memories_call *call, json_object *machines, long 
     /* An answer that is not understood must not pass for an empty list. */
     json_object *servers = json_get_array(answer, "servers");
     if (!servers)
-        return plugin_fail(call, MEMORIES_FAILED, NULL, NULL, "the answer to GET %s has no servers", path);
+        return plugin_fail(call, MEMORIES_FAILED, NULL, NULL, "the response to GET %s contains no servers", path);
 
     for (size_t i = 0; i < json_count(servers); i++)
         if (add_machine(machines, json_at(servers, i)))

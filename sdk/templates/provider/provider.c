@@ -32,7 +32,7 @@ MEMORIES_PLUGIN_DESCRIPTION(
     " \"summary\": \"machines in the memory of this process\","
     " \"schema\": {\"properties\": {"
     "   \"machine_limit\": {\"type\": \"integer\", \"minimum\": 1, \"default\": 100,"
-    "     \"title\": \"machine limit\", \"description\": \"At most so many machines may exist at one time\"}}},"
+    "     \"title\": \"machine limit\", \"description\": \"The maximum number of machines at one time\"}}},"
     " \"cheap_read\": true, \"restarts_services\": true,"
     " \"enforces_firewall\": " CLOUD_ENFORCES_FIREWALL ","
     " \"resource_types\": {"
@@ -90,7 +90,7 @@ static int add_notes(json_object *notes, json_object *node)
             continue;
         json_object *note = memories_kit_json_add_new_object(notes);
         failed |= memories_kit_json_set_string(note, "where", *key);
-        failed |= memories_kit_json_set_string(note, "text", "it has no effect: @NAME@ takes machine_type");
+        failed |= memories_kit_json_set_string(note, "text", "this key has no effect: @NAME@ uses machine_type");
     }
     return failed;
 }
@@ -137,7 +137,7 @@ static int32_t choose_all(struct memories_call *call, struct memories_kit_block 
             memories_kit_block_address_format(network.address + next++, address);
         while (memories_kit_json_get(taken, address));
         if (next >= memories_kit_block_size(network)) /* the last address is for broadcasts */
-            return memories_kit_plugin_fail(call, MEMORIES_INVALID, "config.network.cidr", "give a larger network",
+            return memories_kit_plugin_fail(call, MEMORIES_INVALID, "config.network.cidr", "use a larger network",
                                             "the network has no address left for %s", name);
         failed |= choose(chosen, name, address);
     }
@@ -154,12 +154,12 @@ static int32_t prepare(void *opened, struct memories_call *call, const char *req
     struct memories_kit_block network;
     if (!memories_kit_block_parse(cidr_of(spec), &network))
         return memories_kit_plugin_fail(call, MEMORIES_INVALID, "config.network.cidr",
-                                        "give one such as " DEFAULT_NETWORK, "\"%s\" is not an IPv4 network",
+                                        "use a network such as " DEFAULT_NETWORK, "\"%s\" is not an IPv4 network",
                                         cidr_of(spec));
     if (memories_kit_json_count(nodes) > (size_t)instance->machine_limit)
         return memories_kit_plugin_fail(call, MEMORIES_QUOTA, "config.machine_limit",
-                                        "raise machine_limit, or ask for fewer nodes",
-                                        "%zu nodes are wanted and %lld machines allowed",
+                                        "raise machine_limit, or request fewer nodes",
+                                        "%zu nodes are requested, but only %lld machines are allowed",
                                         memories_kit_json_count(nodes), (long long)instance->machine_limit);
     json_object *earlier = memories_kit_json_get_object(memories_kit_json_get(document, "choices"), "nodes");
     return choose_all(call, network, nodes, earlier);
@@ -434,7 +434,7 @@ static int32_t power_one(const struct work *work)
 {
     struct cloud_object *object = find(work);
     if (object && !object->address)
-        return fail_operation(work, MEMORIES_UNSUPPORTED, NULL, "a network can't be switched on or off");
+        return fail_operation(work, MEMORIES_UNSUPPORTED, NULL, "a network can't be started or stopped");
     if (object)
         cloud_switch(object, work->operation->power_on != 0, memories_kit_plugin_host->monotonic_ms(work->call));
     return answer(work, object);
@@ -579,8 +579,8 @@ static int32_t metrics(void *opened, struct memories_call *call, const char *req
     if (!document)
         return MEMORIES_INTERNAL;
     if (memories_kit_json_get_int(document, "period_s", 300) <= 0)
-        return memories_kit_plugin_fail(call, MEMORIES_INVALID, "period_s", "ask for a period of one second or more",
-                                        "a point takes no time");
+        return memories_kit_plugin_fail(call, MEMORIES_INVALID, "period_s", "request a period of one second or more",
+                                        "the period must be positive");
     json_object *names = memories_kit_json_get_array(document, "metrics");
     MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
     json_object *metrics_found = memories_kit_json_set_new_object(result, "metrics");

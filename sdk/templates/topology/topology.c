@@ -179,7 +179,7 @@ static int32_t converge(struct memories_call *call, const char *text)
     bool are_copied = cluster.best && !memories_kit_json_get_bool(recorded, "lost", false);
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++)
         if (member->problem || (are_copied && !member->copy.lineage))
-            return wait_for(call, member->name, member->problem ? member->problem : "it has no copy yet");
+            return wait_for(call, member->name, member->problem ? member->problem : "the node has no copy yet");
     /* Empty nodes get new data only in these two cases. In any other, that would hide a loss. */
     bool may_begin = memories_kit_json_get_bool(request, "never_worked", false) ||
                      memories_kit_json_get_bool(recorded, "given_up", false);
@@ -188,7 +188,7 @@ static int32_t converge(struct memories_call *call, const char *text)
     long long now_ms = memories_kit_plugin_host->now_ms(call);
     code = ask(call, cluster.members, 1,
                memories_kit_plugin_format(call, "{\"lineage\": \"%lld\", \"notes\": []}", now_ms));
-    return code ? code : wait_for(call, "the notes", "they are begun");
+    return code ? code : wait_for(call, "the notes", "they are being initialized");
 }
 
 static int32_t status(struct memories_call *call, const char *text)
@@ -202,7 +202,7 @@ static int32_t status(struct memories_call *call, const char *text)
     failed |= memories_kit_json_set_string(variables, "NOTES_CA", "secret:ca/certificate");
     failed |= memories_kit_json_set_string(variables, "NOTES_TOKEN", TOKEN);
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++) {
-        const char *problem = member->problem || member->copy.lineage ? member->problem : "it has no copy";
+        const char *problem = member->problem || member->copy.lineage ? member->problem : "the node has no copy";
         failed |= !memories_kit_answer_add_member(answer, member->node, problem);
         failed |= memories_kit_answer_add_copy(answer, "notes", member->name, member->problem ? NULL : &member->copy);
     }
@@ -237,7 +237,7 @@ static int32_t backup(struct memories_call *call, const char *text)
         return code;
     if (!cluster.best)
         return memories_kit_plugin_fail(call, MEMORIES_TRANSIENT, NULL, "see `memories status`",
-                                        "no node has answered with a copy of the notes");
+                                        "no node has responded with a copy of the notes");
     memories_kit_plugin_host->stream(call, NULL, cluster.best->state, strlen(cluster.best->state));
     return memories_kit_plugin_result(call, json_object_new_object());
 }
@@ -249,7 +249,8 @@ static int32_t restore(struct memories_call *call, const char *text)
     MEMORIES_KIT_AUTO_JSON json_object *state = file ? json_object_from_file(file) : NULL;
     json_object *targets = memories_kit_json_get_object(request, "targets");
     if (!targets || !memories_kit_json_get_array(state, "notes"))
-        return memories_kit_plugin_fail(call, MEMORIES_INVALID, file, "take another backup", "the backup has no notes");
+        return memories_kit_plugin_fail(call, MEMORIES_INVALID, file, "use another backup",
+                                        "the backup contains no notes");
     struct json_object_iter node;
     json_object_object_foreachC(targets, node) {
         const char *directory = memories_kit_json_get_string(node.val, PLACE);

@@ -57,7 +57,7 @@ all_was_needed '[f"Microsoft.{name}/read" for name in ("Compute/virtualMachines/
 # What nothing needs may be left out.
 hold_less '"Insights" not in one and "Balancer" not in one'
 expect 0 memories doctor azure
-contains "$out" "warning: actions of load balancers: none is there"
+contains "$out" "warning: actions of load balancers: none of the required permissions is granted"
 cloud_config plain 'vm_size: Standard_D2s_v3'
 cloud_deploy 0 plain
 expect 1 memories metrics plain

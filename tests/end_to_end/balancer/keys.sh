@@ -54,11 +54,11 @@ equal "$(planned "$rule")" "(['443', '20443'], ['198.51.100.0/24'])"
 with '{internal: true, ports: [{port: 443, to: 8080}]}'
 equal "$(planned '"0.0.0.0/0" in r["memories-port-443"]["source_ranges"]')" False
 
-refused '{ports: [443]}' 'nothing serves port 443'
+refused '{ports: [443]}' 'no service of the deployment listens on port 443'
 contains "$err" "TCP ports: 8080, 6379"
 refused '{ports: [8080, {port: 8080, to: 6379}]}' 'port 8080 is listed twice'
-refused '{ports: [{port: 8436, to: 8080}]}' 'memories itself needs the ports 8435 to 8437'
-refused '{ports: [{port: 6379, to: 8080}]}' 'another program has it on the nodes'
+refused '{ports: [{port: 8436, to: 8080}]}' 'the ports 8435 to 8437 are reserved for memories'
+refused '{ports: [{port: 6379, to: 8080}]}' 'another program already uses the first port on the nodes'
 refused '{ports: [{port: 8080, check: "/a b"}]}' 'config.network.load_balancer.ports[0].check'
 refused '{ports: [{port: 8080, certificate: site.pem}]}' 'config.network.load_balancer.ports[0].certificate'
 

@@ -125,7 +125,7 @@ contains "$err" "can't start $test_dir/empty/memories-plugin-host"
 printf '#!/bin/sh\nexec "%s" "$1"\n' "$builddir/sdk/memories-plugin-host" >"$test_dir/empty/memories-plugin-host"
 chmod +x "$test_dir/empty/memories-plugin-host"
 expect 1 env MEMORIES_LIBEXEC_DIR="$test_dir/empty" memories plan "$three" --isolate fake
-contains "$err" 'start the program again'
+contains "$err" 'restart the program'
 expect 4 memories list --isolate nobody
 
 # Secrets and HTTP go over too: real members of a real cluster.

@@ -151,7 +151,7 @@ equal "$(ports_open_to first-node1) $(ports_open_to first-node4) $(ports_open_to
 expect 0 memories show members --json
 for node in node2 node3; do kill -9 "$(cut -d' ' -f1 "$MEMORIES_STATE_DIR/local/$(field '["id"]')/nodes/$node/lock")"; done
 expect 1 memories heal members --node node2
-contains "$err" "that is not a majority"
+contains "$err" "which is not a majority"
 expect 0 memories heal members
 equal "$(names)" "node2 node3 node4"
 expect 0 memories delete members

@@ -20,7 +20,7 @@ equal "$(status cluster) $(machine_count)" "running 3 3"
 
 echo "its machines stay on where they could lose their addresses"
 expect 0 memories stop cluster
-contains "$err" "stays switched on, and is billed"
+contains "$err" "keeps running and is still billed"
 equal "$(states)" running
 expect 0 memories start cluster
 equal "$(status cluster)" "running 3"

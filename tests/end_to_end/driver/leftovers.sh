@@ -22,7 +22,7 @@ contains "$err" "config.hardware: has no effect"
 
 echo "a timeout says what the machine has last done"
 expect 1 memories deploy site.yaml --name idle --timeout 15 --quiet
-contains "$err" "no login at"
+contains "$err" "can't log in at"
 equal "$(machine_count)" 0
 
 echo "a pending order is not given up with another account's credentials"
@@ -46,7 +46,7 @@ site=customer-portal-api-prod machine=$(machine_of node1 id)
 
 echo "a second machine of the node is named"
 hoster_machines | jq '.[0] | {name: "memories-idle", labels, user_data: ""}' | curl -fsS -o twin -d @- "$HOSTER_URL/machines"
-is_named() { memories status $site 2>&1 | finds "machine memories-idle (id $(jq -r .id twin)) is billed and not used"; }
+is_named() { memories status $site 2>&1 | finds "machine memories-idle (id $(jq -r .id twin)) is billed but not used"; }
 wait_until 20 is_named
 curl -fsS -o /dev/null -X DELETE "$HOSTER_URL/machines/$(jq -r .id twin)"
 wait_until 20 has_machines 1

@@ -39,7 +39,7 @@ equal "$(page)" first
 echo "a changed size is not passed off as done"
 machine=$(machine_of node1 id)
 expect 0 memories update site --set size=large
-contains "$err" "the machines that exist stay as they are"
+contains "$err" "existing machines stay as they are"
 equal "$(machine_of node1 id)" "$machine"
 
 echo "stop switches the machine off, and start follows it to its new address"

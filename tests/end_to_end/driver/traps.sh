@@ -49,7 +49,7 @@ hoster_faults '{"list_status": 404}'
 expect 1 memories heal site --allow-data-loss --yes
 hoster_faults '{"list_status": 200, "omit": "site"}'
 expect 0 memories status site
-contains "$err" "the service does not list it, but it answers a login"
+contains "$err" "the hosting service does not list the machine, but the machine responds to an SSH login"
 expect 0 memories heal site --allow-data-loss --yes
 hoster_faults '{"omit": ""}'
 equal "$(machine_of node1 id)" "$machine"
@@ -74,10 +74,10 @@ equal "$(machine_count)" 1
 echo "a first login to a machine that lacks the proof pins nothing"
 hoster_faults "{\"shown\": {\"10.0.0.12\": \"$address\"}}"
 memories deploy site.yaml --name idle 2>progress &
-wait_until 60 finds "no login at $address" progress
+wait_until 60 finds "can't log in at $address" progress
 kill -KILL $!
 wait $! || :
-finds "another machine answers at its address" progress
+finds "a different machine responds at the machine's address" progress
 hoster_faults '{"shown": {}}'
 expect 0 memories delete idle --yes
 
@@ -89,7 +89,7 @@ expect 1 memories delete neighbour --yes
 contains "$err" "belongs to the account first"
 unset HOSTER_NAMES_ACCOUNT
 expect 1 memories delete neighbour --yes
-contains "$err" "the service lists no machine of this deployment"
+contains "$err" "the hosting service lists no machine of this deployment"
 
 echo "a machine that was renamed is still found"
 hoster_faults "{\"account\": null, \"names\": {\"$(machine_of node1 id)\": \"Keep me!\"}}"

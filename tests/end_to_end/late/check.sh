@@ -27,7 +27,7 @@ fi
 echo "without update, a cluster could not be healed"
 install_lease 's/^def update(/def forget_secrets(/'
 expect 0 memories-plugin check --only prepare $lease
-contains "$out" "without \`update\` that replaces a cluster's other nodes"
+contains "$out" "without the slot \`update\` that change also replaces the other nodes of a cluster"
 
 echo "mistakes"
 finds_mistake 's|"address_resource": "port/"|"address_resource": "nic/"|' \
@@ -36,4 +36,4 @@ finds_mistake 's|"address_resource": "port/"|"address_resource": "node/"|' \
     "an \`address_resource\` is, or depends on, node/node1"
 finds_mistake 's/"address": next_address/"ip": next_address/' "port/node1 is not ready with an output \`address\`"
 finds_mistake 's/{"node": name}/{"node": name, "ip": request["choices"]["nodes"][name]["address"]}/; s/\["node"\]}/["ip"]}/' \
-    "the assigned address changes the input ip of port/node1, which replaces it"
+    "the assigned address changes the input ip of port/node1, which replaces the resource"

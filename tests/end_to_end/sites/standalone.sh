@@ -41,7 +41,7 @@ fi
 
 echo "it is deployed before its records exist"
 expect 0 memories deploy shop.yaml --secret own=own.pem
-contains "$err" "you accept that authority's terms"
+contains "$err" "you accept the terms of service of that certificate authority"
 contains "$out" https://shop.test
 equal "$(acme_orders)" 0
 route_to_authority

@@ -71,7 +71,7 @@ def encode(text: Optional[Path]) -> Optional[bytes]:
         return None
     text = os.fspath(text)
     if "\0" in text:
-        raise ValueError(f"there is a NUL character in {text!r}")
+        raise ValueError(f"{text!r} contains a NUL character")
     return text.encode(errors="surrogateescape")  # as Python has read a file name that is not UTF-8
 
 

@@ -35,7 +35,7 @@ def _plain(value: object) -> object:
         return os.fsdecode(value)
     if isinstance(value, Mapping):
         return dict(value)
-    raise TypeError(f"a configuration can't have a value of type {type(value).__name__}")
+    raise TypeError(f"a configuration can't contain a value of type {type(value).__name__}")
 
 
 def _secret_bytes(name: str, value: object) -> bytes:
@@ -78,7 +78,8 @@ def _check(overrides: Overrides) -> None:
     for what in ("topology", "provider"):
         value = getattr(overrides, what)
         if isinstance(value, (Mapping, os.PathLike)) or str(value).endswith((".yaml", ".yml", ".json")):
-            raise invalid(what, f"a configuration stands in place of the name of a {what}", "give it as config=…")
+            raise invalid(what, f"a configuration was passed where the name of a {what} is expected",
+                          "pass the configuration as config=…")
     for what in ("changes", "secrets"):
         value = getattr(overrides, what)
         if value and not isinstance(value, Mapping):
@@ -167,7 +168,7 @@ def encode_passphrase(passphrase: Optional[str]) -> Optional[bytes]:
     if passphrase is not None and not isinstance(passphrase, str):
         raise TypeError(f"the passphrase must be str, not {type(passphrase).__name__}")
     if passphrase is not None and "\0" in passphrase:
-        raise ValueError("there is a NUL character in the passphrase")
+        raise ValueError("the passphrase contains a NUL character")
     return encode(passphrase)
 
 
@@ -175,7 +176,8 @@ def check_archive_secrets(secrets: Optional[Secrets]) -> None:
     """For calls that have no configuration which could refer to others."""
     _check(Overrides(secrets=secrets))
     if set(secrets or {}) - {"archive-keys", "archive-passphrase"}:
-        raise invalid("secrets", "only archive-keys and archive-passphrase are used here", "set others by an update")
+        raise invalid("secrets", "only the secrets archive-keys and archive-passphrase are accepted here",
+                      "set other secrets with an update")
 
 
 def archive_options(passphrase: Optional[str], secrets: Optional[Secrets], partial: bool = False) -> Any:
@@ -196,9 +198,10 @@ def _open(call: Call, file: str, at: Optional[bytes], passphrase: Optional[str],
     is_url, as_file = "://" in file, None
     is_file = file.partition("?")[0].endswith(".backup") if is_url else not os.path.isdir(file)
     if is_file and at:
-        raise invalid("at", "this is neither an archive nor a folder of backups", "a backup's file has only one moment")
+        raise invalid("at", "the source is neither an archive nor a folder of backups",
+                      "a backup file contains only one point in time")
     if is_file and partial:
-        raise invalid("partial", "this is not an archive", "a backup's file can only be restored whole")
+        raise invalid("partial", "the source is not an archive", "a backup file can only be restored in full")
     try:
         if is_file or (is_url and not at and "archive-keys" not in (secrets or {})):
             return call.get("backup_file_open", encode(file))
@@ -222,7 +225,7 @@ def open_backup(call: Call, file: Optional[Path], at: Optional[bytes], passphras
     elif at:
         backup = call.get("backups_open", encode(deployment), at, archive_options(passphrase, secrets, partial))
     else:
-        raise TypeError("a restore needs `file` or `at`")
+        raise TypeError("a restore requires `file` or `at`")
     try:
         if passphrase is not None:
             call.do("backup_file_unseal", backup, encode_passphrase(passphrase))

@@ -365,7 +365,7 @@ def _open(name: str) -> ctypes.CDLL:
         try:
             found = getattr(library, function)
         except AttributeError:
-            raise LibraryNotFound(f"{name} is too old for this package: it has no {function}") from None
+            raise LibraryNotFound(f"{name} is too old for this package: the function {function} is missing") from None
         found.restype, found.argtypes = result, arguments
     return library
 

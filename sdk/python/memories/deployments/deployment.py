@@ -113,8 +113,8 @@ class Deployment:
         if self.topology is None:
             self.topology = topology
         elif topology not in (None, self.topology):
-            hint = "use the class of its topology, or Deployment, which takes any"
-            raise invalid(whose, f"its topology is {topology}, not {self.topology}", hint)
+            hint = "use the class for the deployment's topology, or the class Deployment, which accepts any topology"
+            raise invalid(whose, f"the deployment's topology is {topology}, not {self.topology}", hint)
 
     def __repr__(self) -> str:
         """Without the configuration, which may have secrets, and without the status, which would take a call."""
@@ -125,7 +125,8 @@ class Deployment:
 
     def __enter__(self: Self) -> Self:
         if self._id is not None:
-            raise RuntimeError(f"`with` deploys and deletes, and {self._id} was deployed without it")
+            raise RuntimeError(f"a `with` block creates and then deletes a deployment, but {self._id} was deployed "
+                               "outside of the block")
         try:
             self.deploy()
         except BaseException:
@@ -188,7 +189,7 @@ class Deployment:
         leave_archive: for a rehearsal: leave the archive to the original.
         allow_data_loss: go on although data are lost, as of nodes that are replaced."""
         if self._is_in_with:
-            raise RuntimeError(f"`with` has deployed {self._id} already")
+            raise RuntimeError(f"the `with` block has already deployed {self._id}")
         design, former = self._design(changes, secrets, secrets_file), self._id
         listening = id_listener.set(lambda made: setattr(self, "_id", made))
         try:

@@ -75,7 +75,7 @@ from ._options import (
     ROLL_BACK_UNHEALTHY,
     TRIAL_DRY_RUN,
 )
-from .errors import error_of
+from .errors import error_of, invalid
 
 LogCallback = Callable[[str, str], object]
 LineCallback = Callable[[Document], object]
@@ -455,7 +455,8 @@ class DeploymentManager:
     def run_job(self, deployment: str, job: str, **options: Any) -> "subprocess.CompletedProcess[Any]":
         """Runs a job of workload.jobs now, and waits for it. options: as for run_command, but it has no input."""
         if options.get("input") or options.get("stdin") not in (None, subprocess.DEVNULL):
-            warnings.warn("a job reads no input: run its command with run_in_release", stacklevel=2)
+            warnings.warn("a job does not read standard input: to pass input, run the job's command with "
+                          "run_in_release", stacklevel=2)
         return _run_words(_words_of(self._ask("job_command", encode(deployment), encode(job))), False, options)
 
     # ---- Plans ----
@@ -788,14 +789,14 @@ class DeploymentManager:
     ) -> Document:
         """Adds or takes away nodes. nodes: how many there shall be of each kind; worker_nodes=8 is {"worker": 8}."""
         if isinstance(nodes, int):
-            raise TypeError(f"say which nodes there shall be {nodes} of, as in worker_nodes={nodes}")
+            raise TypeError(f"specify which kind of node to scale to {nodes}, as in worker_nodes={nodes}")
         wanted = dict(nodes or {})
         for kind, given in ("worker", worker_nodes), ("manager", manager_nodes):
             if given is not None and wanted.setdefault(kind, given) != given:
                 raise ValueError(f"`nodes` and `{kind}_nodes` contradict each other")
         for kind, count in wanted.items():
             if not 0 <= count < 1 << 32:
-                raise ValueError(f"{count} {kind} nodes can't be")
+                raise ValueError(f"{count} is not a valid number of {kind} nodes")
         sizes = (GroupSize * len(wanted))(*(GroupSize(encode(kind), count) for kind, count in wanted.items()))
         work = _change_of("scale", deployment, sizes, len(wanted))
         flags = common_flags("scale", allow_data_loss=allow_data_loss)
@@ -947,7 +948,8 @@ class DeploymentManager:
         if not isinstance(on, bool):
             raise TypeError(f"on must be True or False, not {type(on).__name__}")
         if not on and (message is not None or page is not None):
-            raise invalid("on", "a message or a page can only be given to turn the page on", "leave both out")
+            raise invalid("on", "a message or a page is accepted only when the maintenance "
+                                "page is turned on", "omit both arguments")
         _background.settle(self._settings, deployment)
         if not on:
             return self._ask("maintenance_off", encode(deployment), title="maintenance")
@@ -1084,14 +1086,14 @@ def _time(time: Optional[Time], precision: str = "milliseconds") -> Optional[byt
 def _release_number(release: Optional[int]) -> int:
     """0 stands for none. ctypes would cut a number that does not fit, and so name another release."""
     if release is not None and not 0 < release < 2**32:
-        raise ValueError(f"{release} is not the number of a release")
+        raise ValueError(f"{release} is not a release number")
     return release or 0
 
 
 def _exec_options(command: Iterable[Path], node: Optional[str], service: Optional[str], tty: bool) -> Any:
     words: List[Path] = [command] if isinstance(command, (str, os.PathLike)) else list(command)
     if not words:
-        raise ValueError("there is no program in the command")
+        raise ValueError("the command specifies no program")
     flags = EXEC_INPUT | (EXEC_TERMINAL if tty else 0)
     return options_of(ExecOptions, flags, encode(node), encode(service), strings(words))
 

@@ -82,7 +82,8 @@ static const struct {
     { "", MEMORIES_INTERNAL, "the request is not JSON: unexpected end of data" },
     { "{\"a\":1", MEMORIES_INTERNAL, "the request is not JSON: unexpected end of data" },
     { "{} x", MEMORIES_INTERNAL, "the request is not JSON: unexpected character" },
-    { "{\"version\":2}", MEMORIES_UNSUPPORTED, "the request has version 2, this plugin knows up to 1" },
+    { "{\"version\":2}", MEMORIES_UNSUPPORTED,
+      "the request has version 2, but this plugin supports only versions up to 1" },
     { "[]", MEMORIES_INTERNAL, "the request is not a JSON object" },
 };
 
@@ -172,7 +173,7 @@ START_TEST(an_older_core_runs_no_commands)
 {
     const struct memories_command_result *results[2];
     ck_assert_int_eq(run_with_host_of(offsetof(struct memories_host, run), results), MEMORIES_UNSUPPORTED);
-    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, "needs plugin ABI 1.3"));
+    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, "requires plugin ABI 1.3"));
 }
 END_TEST
 

@@ -121,7 +121,8 @@ START_TEST(no_action_is_overlooked)
         };
         cloud_script(steps, ARRAY_COUNT(steps));
         const char *report = examine(NULL, 0);
-        ck_assert_msg(strstr(report, one) || strstr(report, "none is there"), "%s is not missed:\n%s", one, report);
+        ck_assert_msg(strstr(report, one) || strstr(report, "none of the required permissions is granted"),
+                      "%s is not missed:\n%s", one, report);
     }
 }
 END_TEST

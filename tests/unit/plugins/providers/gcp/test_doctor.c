@@ -98,7 +98,8 @@ START_TEST(what_is_missing_is_named)
     cloud_has(report, "missing: compute.routers.delete (1 of ");
     cloud_has(report, "gcloud projects add-iam-policy-binding p1 --member=serviceAccount:n@p1.iam.gserviceaccount.com "
                       "--role=roles/compute.admin\n");
-    cloud_has(report, "permissions for logging: warning: none is there: no logs; ");
+    cloud_has(report,
+              "permissions for logging: warning: none of the required permissions is granted; unavailable: logs; ");
 }
 END_TEST
 
@@ -117,7 +118,8 @@ START_TEST(no_permission_is_overlooked)
         };
         cloud_script(steps, ARRAY_COUNT(steps));
         const char *report = examine(NULL, 0);
-        ck_assert_msg(strstr(report, one) || strstr(report, "none is there"), "%s is not missed:\n%s", one, report);
+        ck_assert_msg(strstr(report, one) || strstr(report, "none of the required permissions is granted"),
+                      "%s is not missed:\n%s", one, report);
     }
 }
 END_TEST

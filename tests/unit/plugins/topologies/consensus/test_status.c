@@ -32,9 +32,9 @@
 
 #define CORRUPT(id) BODY(id, "4", "\"leader\":\"" ID3 "\",\"errors\":[\"memberID:" ID2 " alarm:CORRUPT \"],")
 #define WAY_OUT WAY_OUT_WITH("")
-#define WAY_OUT_WITH(restore)                                                                                     \
-    "save what is left with `memories backup consensus-x FILE`, and make a new cluster of that or of an earlier " \
-    "backup with " restore "`memories deploy --from FILE --name NEW`"
+#define WAY_OUT_WITH(restore)                                                                                        \
+    "save the remaining data with `memories backup consensus-x FILE`, and create a new cluster from that backup or " \
+    "an earlier backup with " restore "`memories deploy --from FILE --name NEW`"
 #define WAY_OUT_IN_PLACE WAY_OUT_WITH("`memories restore consensus-x FILE` or ")
 
 #define HEALTHY                               \
@@ -328,7 +328,7 @@ static const struct {
       { GOOD(FOLLOWS(ID1, ID1, "2")), GOOD("<html>"), GOOD(FOLLOWS(ID3, ID1, "2")) },
       "ready ready ready",
       "degraded",
-      "2 of 3 members are healthy; node2: it answers, but not as etcd does",
+      "2 of 3 members are healthy; node2: the node responds, but not with an etcd status",
       "node1",
       "leader unreachable follower",
       2,
@@ -568,9 +568,10 @@ START_TEST(a_member_that_does_not_come_back_is_not_waited_for_without_end)
     snprintf(message, sizeof message, "node3, a member of consensus-x, does not %s: connection refused",
              patience[_i].what);
     ck_assert_str_eq(fake_call_error(call)->message, message);
-    ck_assert_str_eq(fake_call_error(call)->hint,
-                     "look why with: memories logs consensus-x --node node3; if it can't do so by itself, replace it "
-                     "with: memories heal consensus-x --node node3");
+    ck_assert_str_eq(
+        fake_call_error(call)->hint,
+        "find the cause with: memories logs consensus-x --node node3; if the member does not recover, replace it "
+        "with: memories heal consensus-x --node node3");
 }
 END_TEST
 
@@ -985,7 +986,7 @@ static const struct {
     const char *message;
 } differences[] = {
     { LIST(ENTRY(ID1, "node1") "," ENTRY(ID2, "node2") "," ENTRY(ID3, "node3") "," ENTRY("7", "node4")),
-      "the running cluster has other members than the configuration: its member node4 is not a node of the "
+      "the members of the running cluster differ from the configuration: the cluster member node4 is not a node of the "
       "deployment" },
 };
 
@@ -1027,11 +1028,11 @@ static const struct {
     { LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")),
       { 412, "{\"error\":\"not in sync\"}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}",
-      "node3 gets a vote: HTTP status 412: not in sync" },
+      "node3 is promoted to a voting member: HTTP status 412: not in sync" },
     { LIST(TWO_LIST "," LEARNER(ID3, "node3")),
       { 200, "{}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}",
-      "node3 gets a vote" },
+      "node3 is promoted to a voting member" },
     /* It was announced at an address that node3 has not got. */
     { LIST(TWO_LIST "," ANNOUNCED("7", "127.9.0.77")),
       { 200, "{}", 0, NULL },
@@ -1041,7 +1042,7 @@ static const struct {
     { LIST(ENTRY(ID1, "node1") "," LEARNER(ID2, "node2")),
       { 200, "{}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID2 "\"}",
-      "node2 gets a vote" },
+      "node2 is promoted to a voting member" },
 };
 
 START_TEST(converge_takes_in_nodes_that_are_no_members)
@@ -1092,29 +1093,31 @@ static const struct {
     const char *released;
     const char *message;
 } releases[] = {
-    { NODE2_DOWN, "\"node2\"", FULL_LIST, "/v3/cluster/member/remove {\"ID\":\"" ID2 "\"}", "[ ]", "node2 has left" },
+    { NODE2_DOWN, "\"node2\"", FULL_LIST, "/v3/cluster/member/remove {\"ID\":\"" ID2 "\"}", "[ ]",
+      "node2 has left the cluster" },
     /* Its successor is not announced: the address is not known yet. */
     { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3")), NULL, "[ \"node2\" ]", NULL },
     { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3") "," ANNOUNCED("7", "127.9.0.2")),
-      "/v3/cluster/member/remove {\"ID\":\"7\"}", "[ ]", "node2 has left" },
+      "/v3/cluster/member/remove {\"ID\":\"7\"}", "[ ]", "node2 has left the cluster" },
     /* It was announced, and never came: the others would go on waiting for it. */
     { { GOOD(FOLLOWS(ID1, ID1, "2")), GOOD(FOLLOWS(ID2, ID1, "2")), DOWN },
       "\"node3\"",
       LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")),
       "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}",
       "[ ]",
-      "node3 has left" },
+      "node3 has left the cluster" },
     { ALL_UP, "\"node3\"", LIST(TWO_LIST), NULL, "[ \"node3\" ]", NULL },
-    { ALL_UP, "\"node3\"", FULL_LIST, "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}", "[ ]", "node3 has left" },
+    { ALL_UP, "\"node3\"", FULL_LIST, "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}", "[ ]",
+      "node3 has left the cluster" },
     { ALL_UP, "\"node1\"", FULL_LIST, "/v3/maintenance/transfer-leadership {\"targetID\":\"" ID2 "\"}", "[ ]",
-      "node1 hands over to node2" },
+      "node1 is transferring leadership to node2" },
     /* The leader answers its peers alone. */
     { { GOOD(FOLLOWS(ID1, ID2, "2")), DOWN, GOOD(FOLLOWS(ID3, ID2, "2")) },
       "\"node2\"",
       FULL_LIST,
       "/v3/cluster/member/remove {\"ID\":\"" ID2 "\"}",
       "[ ]",
-      "node2 has left" },
+      "node2 has left the cluster" },
     { { BAD(LEADERLESS(ID1, "2")), DOWN, BAD(LEADERLESS(ID3, "2")) },
       "\"node2\"",
       FULL_LIST,
@@ -1147,12 +1150,14 @@ static const struct {
     { ALL_UP, "\"node2\"", ",\"check\":true", MEMORIES_OK, NULL },
     { NODE2_DOWN, "\"node2\"", ",\"check\":true", MEMORIES_OK, NULL },
     { NODE2_DOWN, "\"node3\"", ",\"check\":true", MEMORIES_CONFLICT,
-      "of 3 members 2 are healthy, 1 of the 2 that would stay: that is not a majority; node2: connection refused" },
+      "the cluster has 3 members, of which 2 are healthy; only 1 of the 2 members that would remain are healthy, which "
+      "is not a majority; node2: connection refused" },
     { { GOOD(FOLLOWS(ID1, ID1, "2")), DOWN, DOWN },
       "\"node2\"",
       ",\"check\":true",
       MEMORIES_CONFLICT,
-      "of 3 members 1 are healthy, 1 of the 2 that would stay: that is not a majority; node3: connection refused" },
+      "the cluster has 3 members, of which 1 are healthy; only 1 of the 2 members that would remain are healthy, which "
+      "is not a majority; node3: connection refused" },
     /* Those that are left elect: the release waits for that. */
     { { BAD(LEADERLESS(ID1, "2")), DOWN, BAD(LEADERLESS(ID3, "2")) },
       "\"node2\"",
@@ -1163,12 +1168,14 @@ static const struct {
       "\"node2\"",
       ",\"check\":true",
       MEMORIES_CONFLICT,
-      "of 3 members 1 are healthy, 1 of the 2 that would stay: that is not a majority; node3: connection refused" },
+      "the cluster has 3 members, of which 1 are healthy; only 1 of the 2 members that would remain are healthy, which "
+      "is not a majority; node3: connection refused" },
     { ALL_UP, "\"node1\",\"node2\",\"node3\"", ",\"check\":true", MEMORIES_CONFLICT,
-      "no member would stay, and the data would be lost" },
+      "no cluster member would remain, and the data would be lost" },
     { NODE2_DOWN, "\"node2\"", ",\"check\":true,\"force_new_cluster\":\"node1\"", MEMORIES_UNSUPPORTED,
-      "a cluster that has lost its majority can't be formed again: its members could not tell which of them knows "
-      "the last writes" },
+      "a cluster that has lost its majority can't be formed again, because its members can't determine which of them "
+      "has "
+      "the latest writes" },
 };
 
 START_TEST(release_checks_the_majority_and_changes_nothing)

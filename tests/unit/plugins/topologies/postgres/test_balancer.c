@@ -88,11 +88,12 @@ END_TEST
 static const struct {
     const char *request, *message;
 } refused[] = {
-    { WITH("{ports: [{port: 5432, protocol: http}]}"), "a port that follows the primary takes no `protocol`" },
+    { WITH("{ports: [{port: 5432, protocol: http}]}"),
+      "a port that routes to the primary does not accept the key `protocol`" },
     { WITH("{ports: [{port: 8008, to: 5432}]}"), "both the load balancer and config.postgres need port 8008" },
-    { WITH("false, domain: db.example"), "a site needs HTTP, which port 5432 does not speak" },
+    { WITH("false, domain: db.example"), "a site requires an HTTP port, but port 5432 does not use HTTP" },
     { DIRECT WITH("{ports: [5432]}"),
-      "this provider's balancer listens on the nodes, where the replicas need port 5432" },
+      "this provider's load balancer listens on the nodes, where the replicas already use port 5432" },
 };
 
 START_TEST(a_mistake_is_refused)
