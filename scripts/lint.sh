@@ -4,7 +4,7 @@
 # All files take three minutes of CPU time. --changed takes those of the last commit, of those not pushed, and of the work tree; without git, none.
 #
 # C is held to .clang-format, scripts to shellcheck, Python to flake8, and Python outside of tests to mypy --strict.
-# lint_tests.py refuses assertions that can't fail.
+# lint_tests.py refuses assertions that can't fail, and lint_wording.py the expressions of wording.txt in what users read.
 # scripts/lint-later.list names the files that are older than this check and don't pass it, each behind the tool that is not
 # run on it. A file may leave that list; a new one does not get into it.
 set -eu
@@ -52,4 +52,7 @@ grep '^tests/.*\.sh$' "$work/all" | grep -v -x -e tests/assert.sh -e tests/style
     lint shfmt /usr/bin/python3 -B scripts/lint_tests.py || failed=1
 grep -e '\.py$' -e '\.exec$' "$work/all" | lint flake8 flake8 --max-line-length 120 || failed=1
 grep -e '\.py$' -e '\.exec$' "$work/all" | grep -v '^tests/' | lint mypy mypy --strict --scripts-are-modules --no-error-summary || failed=1
+grep -E '^(README.md|SECURITY.md|(agent|cli|common|core|docs|examples|node|operations|plugins|sdk|server)/)' "$work/all" |
+    grep -vE '\.(json|py|sh)\.c$|^docs/installed/|^operations/.*/README.md' |
+    lint python3 /usr/bin/python3 -B scripts/lint_wording.py || failed=1
 exit $failed

@@ -1,5 +1,6 @@
 #!/bin/sh
-# lint.sh - in scripts/lint.sh, shellcheck knows the variables of sourced files, and still finds those that are misspelled
+# lint.sh - in scripts/lint.sh, shellcheck knows the variables of sourced files, and still finds those that are misspelled;
+# the word list applies to what users read, and to nothing else
 . "${srcdir:-.}/tests/assert.sh"
 for program in clang-format shellcheck shfmt flake8 mypy; do
     command -v $program >/dev/null || skip "$program is not installed"
@@ -20,3 +21,18 @@ echo "mypy scripts/lint_copies.py" >scripts/lint-later.list # it takes seconds
 expect 1 scripts/lint.sh
 contains "$out" "gievn is referenced but not assigned"
 contains "$out" "unused appears unused"
+
+cp "$srcdir/scripts/lint_wording.py" "$srcdir/scripts/wording.txt" scripts
+echo "mypy scripts/lint_wording.py" >>scripts/lint-later.list
+rm user.sh
+mkdir cli docs
+printf '%s\n' '/* the former one */' 'const char *former = "the previous release";' >cli/text.c
+printf '%s\n' 'Set `the former` key.' '' '```' 'go on' '```' >docs/page.md
+expect 0 scripts/lint.sh
+
+echo 'const char *hint = "to go " "on, resume";' >>cli/text.c
+clang-format -i cli/text.c
+printf '%s\n' '' 'Nothing is on' 'record.' >>docs/page.md
+expect 1 scripts/lint.sh
+contains "$out" 'cli/text.c:3: "go on": write continue'
+contains "$out" 'docs/page.md:7: "on record": write recorded'

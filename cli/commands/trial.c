@@ -112,7 +112,7 @@ static int confirm(struct program *program, json_object *offer)
     if (!has_work(offer))
         return report_problem(program, EXIT_FAILED, "add --yes to write a report of the reasons",
                               "no stage of the trial can run");
-    if (confirm_can_ask(program) && confirm_ask("go on?"))
+    if (confirm_can_ask(program) && confirm_ask("continue?"))
         return EXIT_OK;
     return report_problem(program, EXIT_FAILED, "add --yes to start the trial without a confirmation",
                           "nothing was created");
