@@ -241,7 +241,7 @@ static void answer_failed(struct memories_call *call, size_t index, int32_t code
                                             .message = message,
                                             .where = path,
                                             .cause = strerror_r(errno, cause, sizeof cause),
-                                            .hint = "look at who owns the file, and whether there is room" };
+                                            .hint = "check the file's owner and the free disk space" };
     host->operation_failed(call, index, &detail);
 }
 

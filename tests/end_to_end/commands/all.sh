@@ -227,7 +227,7 @@ mkdir -m 700 "$test_dir/plugins"
 echo "no object" >"$test_dir/plugins/provider-broken.so"
 expect 0 memories plugins --json --plugin-path "$MEMORIES_PLUGIN_PATH:$test_dir/plugins"
 equal "$(json 'sorted((p["kind"], p["name"], p["abi"], p["status"]) for p in d if p["name"] in ("local", "consensus"))')" \
-    "[('provider', 'local', '1.4', 'ok'), ('topology', 'consensus', '1.4', 'ok')]"
+    "[('provider', 'local', '1.5', 'ok'), ('topology', 'consensus', '1.5', 'ok')]"
 equal "$(json '[(p["status"], p["path"]) for p in d if p["path"].endswith("provider-broken.so")]')" \
     "[('failed', '$test_dir/plugins/provider-broken.so')]"
 expect 0 memories plugins --plugin-path "$test_dir/plugins"
