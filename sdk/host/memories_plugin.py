@@ -95,9 +95,8 @@ def _failure_of(method: str, url: str, response: Json) -> Failure:
     status, parts = response["status"], urlsplit(url)
     request = f"{method} {parts.netloc.rpartition('@')[2]}{parts.path}"
     if not status:
-        return Failure(response["error_code"] or "transient", f"{request} received no "
-                                                              "response", cause=response["error"],
-                       effect="none" if response["sent"] else "refused")
+        return Failure(response["error_code"] or "transient", f"{request} received no response",
+                       cause=response["error"], effect="none" if response["sent"] else "refused")
 
     code = _CODES.get(status, "transient" if status >= 500 else "failed")
     cause = "".join(chr(byte) if 32 <= byte < 127 else " " for byte in response["body"][:400])

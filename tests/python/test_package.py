@@ -111,7 +111,7 @@ class PackageTest(unittest.TestCase):
         manager = DeploymentManager()
         self.assertEqual(manager.validate(config=str(file))["provider"], "fake")
         self.assertEqual(len(manager.plan(config=file, changes={"fake_nodes": 4})["operations"]), 5)
-        with self.assertRaisesRegex(Invalid, "site.yaml: its topology is fake, not swarmed"):
+        with self.assertRaisesRegex(Invalid, "site.yaml: the deployment's topology is fake, not swarmed"):
             SwarmedDeployment(config=file)
         self.assertRaises(NotFound, Deployment.from_file, file.with_name("none.yaml"))
 
@@ -140,7 +140,7 @@ class PackageTest(unittest.TestCase):
             with deployment:
                 self.assertEqual((deployment.get_details()["name"], deployment.name), (name, name))
         file.write_text("{topology: swarmed, provider: fake}")
-        self.assertRaisesRegex(Invalid, "its topology is swarmed, not fake", following.validate)
+        self.assertRaisesRegex(Invalid, "the deployment's topology is swarmed, not fake", following.validate)
 
     def test_environments(self):
         config = {"topology": "fake", "name": "shop", "environments": {"test": {"provider": "fake"}, "live": None}}
@@ -158,13 +158,14 @@ class PackageTest(unittest.TestCase):
         deployment.update(exported)
         self.assertEqual(deployment.get_config(), exported)
         self.assertEqual(Deployment(config=exported).validate()["provider"], "fake")
-        self.assertRaisesRegex(Invalid, "its topology is fake, not swarmed", SwarmedDeployment, config=exported)
+        self.assertRaisesRegex(Invalid, "the deployment's topology is fake, not swarmed", SwarmedDeployment,
+                               config=exported)
 
     def test_arguments_in_the_wrong_place_or_form(self):
         manager = DeploymentManager()
         for config in ("site.yaml", pathlib.Path("site"), {"fake_nodes": 1}):
-            self.assertRaisesRegex(Invalid, "give it as config=", manager.deploy, config)
-            self.assertRaisesRegex(Invalid, "give it as config=", FakeDeployment(config).deploy)
+            self.assertRaisesRegex(Invalid, "pass the configuration as config=", manager.deploy, config)
+            self.assertRaisesRegex(Invalid, "pass the configuration as config=", FakeDeployment(config).deploy)
         self.assertRaisesRegex(TypeError, "config must be a mapping or", Deployment.from_file, io.StringIO("a: b"))
         self.assertRaisesRegex(TypeError, "config must be a mapping or", manager.update_deployment, "any", [])
         self.assertRaisesRegex(TypeError, "changes must be a mapping", manager.validate, "fake", changes=["a=b"])
@@ -225,7 +226,7 @@ class PackageTest(unittest.TestCase):
         with self.assertRaises(ZeroDivisionError), deployment:
             self.assertEqual(deployment.get_secret("pw"), "hunter2")
             self.assertRaisesRegex(RuntimeError, "already", deployment.deploy)
-            with self.assertRaisesRegex(RuntimeError, "was deployed without it"), FakeDeployment(deployment_id="brief"):
+            with self.assertRaisesRegex(RuntimeError, "outside of the block"), FakeDeployment(deployment_id="brief"):
                 pass
             self.assertEqual(status(deployment), "running")
             raise ZeroDivisionError
@@ -245,7 +246,7 @@ class PackageTest(unittest.TestCase):
     def test_the_class_is_that_of_the_topology(self):
         deployment = self.deployed(name="classy")
         for meant in ("classy", deployment.id, deployment.id[:-1]):
-            with self.assertRaisesRegex(Invalid, f"{deployment.id}: its topology is fake, not swarmed"):
+            with self.assertRaisesRegex(Invalid, f"{deployment.id}: the deployment's topology is fake, not swarmed"):
                 SwarmedDeployment(deployment_id=meant)
         self.assertEqual(repr(FakeDeployment(deployment_id="classy")), "<FakeDeployment on fake: classy>")
         self.assertEqual(repr(DeploymentManager(timeout=5)), "DeploymentManager(timeout=5)")
