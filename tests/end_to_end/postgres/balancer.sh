@@ -32,7 +32,7 @@ is_direct() { client=$(sql 'SELECT inet_client_addr()') && echo "$nodes 127.0.0.
 wait_until 20 is_direct
 
 expect 0 memories update db --set postgres.nodes=4
-echo "$err" | lacks "hands over" || fail "new routes have moved the primary: $err"
+echo "$err" | lacks "is transferring leadership\|switching the primary" || fail "new routes have moved the primary: $err"
 expect 0 memories action db switchover to=node4
 write scaled
 equal "$(postgres_url db)" "$url"
