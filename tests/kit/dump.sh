@@ -36,7 +36,7 @@ END
 compile "$test_dir/provider-marked.so" 0 -DDESCRIBED
 expect 0 memories-plugin dump "$test_dir/provider-marked.so"
 for line in 'Kind: provider' 'Name: marked' 'Version: 2.5' 'Licence: MIT' 'Summary: never run' 'Built for plugin ABI: 1.' \
-    'Needs plugin ABI: 1.0' 'which fits' 'Libraries: libc.so' 'Resource types: marked.node (a node)' \
+    'Needs plugin ABI: 1.0' 'which is compatible' 'Libraries: libc.so' 'Resource types: marked.node (a node)' \
     '  size (string: small, large): how "big"'; do
     contains "$out" "$line"
 done

@@ -79,9 +79,9 @@ static const struct {
     int32_t code;
     const char *message;
 } bad_documents[] = {
-    { "", MEMORIES_INTERNAL, "the request is not JSON: unexpected end of data" },
-    { "{\"a\":1", MEMORIES_INTERNAL, "the request is not JSON: unexpected end of data" },
-    { "{} x", MEMORIES_INTERNAL, "the request is not JSON: unexpected character" },
+    { "", MEMORIES_INTERNAL, "the request is not valid JSON: unexpected end of data" },
+    { "{\"a\":1", MEMORIES_INTERNAL, "the request is not valid JSON: unexpected end of data" },
+    { "{} x", MEMORIES_INTERNAL, "the request is not valid JSON: unexpected character" },
     { "{\"version\":2}", MEMORIES_UNSUPPORTED,
       "the request has version 2, but this plugin supports only versions up to 1" },
     { "[]", MEMORIES_INTERNAL, "the request is not a JSON object" },

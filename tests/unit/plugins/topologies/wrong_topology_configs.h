@@ -219,7 +219,7 @@
       "balancer's requests",
       "give the service another name" },
     { "standalone", "{network: {load_balancer: true}, workload: {command: [a]}}", "config.network.load_balancer",
-      "the deployment has no TCP port that a balancer could take",
+      "the deployment has no TCP port that a balancer could forward to",
       "remove this key, or declare the ports of your programs" },
     { "standalone", "{update: {overlap: true}, workload: {command: [a], ports: [80]}}", "config.update.overlap",
       "two versions can't run at once: no service sets PORT in its own environment to a port of workload.ports",

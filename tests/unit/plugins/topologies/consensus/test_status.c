@@ -34,7 +34,7 @@
 #define WAY_OUT WAY_OUT_WITH("")
 #define WAY_OUT_WITH(restore)                                                                                        \
     "save the remaining data with `memories backup consensus-x FILE`, and create a new cluster from that backup or " \
-    "an earlier backup with " restore "`memories deploy --from FILE --name NEW`"
+    "an earlier one with " restore "`memories deploy --from FILE --name NEW`"
 #define WAY_OUT_IN_PLACE WAY_OUT_WITH("`memories restore consensus-x FILE` or ")
 
 #define HEALTHY                               \
