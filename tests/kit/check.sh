@@ -54,7 +54,7 @@ assert create == {"name": "create", "need": "required", "present": True, "withou
 expect 0 memories-plugin check --tap --only describe,pure "$fake"
 equal "$(printf '%s\n' "$out" | grep -v '^  ')" "TAP version 13
 1..3
-ok 1 - load: it loads
+ok 1 - load: the plugin loads
 ok 2 - describe: the description never changes, and its schema is compatible with the core's
 ok 3 - pure: the same request gets the same result, and nothing but the request is read"
 
