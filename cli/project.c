@@ -120,6 +120,13 @@ static unsigned gaps_of_backup(const struct program *program)
     return program->settings.argument_count == 1 && begins_without_id(program) ? GAP_ID : GAP_NONE;
 }
 
+/* These options take the address of one backup, and no ID. */
+static unsigned gaps_of_backups(const struct program *program)
+{
+    const struct option_set for_one_backup = { OPTION(DOWNLOAD), OPTION(REMOVE) };
+    return has_any(program, for_one_backup) ? GAP_NONE : gaps_of_most(program);
+}
+
 /* A mistyped ID must not count as a backup. */
 static unsigned gaps_of_restore(const struct program *program)
 {
@@ -162,7 +169,7 @@ static gaps_fn *find_rule(const struct command *command)
         const char *command;
         gaps_fn *gaps;
     } rules[] = {
-        { "action", gaps_of_action },     { "backup", gaps_of_backup },     { "backups", gaps_of_most },
+        { "action", gaps_of_action },     { "backup", gaps_of_backup },     { "backups", gaps_of_backups },
         { "deploy", gaps_of_deploy },     { "exec", gaps_of_exec },         { "migrate", gaps_of_migrate },
         { "plan", gaps_of_deploy },       { "recover", gaps_of_recover },   { "restore", gaps_of_restore },
         { "rollback", gaps_of_rollback }, { "run", gaps_of_exec },          { "state", gaps_of_state },
@@ -193,25 +200,22 @@ static int name_after_directory(memories_config *config, memories_error **error)
     return memories_config_set_name(config, project_default_name(directory ? directory : "/").text, error);
 }
 
-/* Sets *file to the file's document, with the name that the command line gives it. Returns the exit code. */
-static int read_file(struct program *program, json_object **file)
+/* The file's document. environment and name: as --env and --name, or NULL. New reference; NULL with *error, or without
+ * memory. */
+static json_object *read_file(const struct program *program, const char *environment, const char *name,
+                              memories_error **error)
 {
-    memories_error *error = NULL;
-    AUTO_CONFIG memories_config *config = memories_config_load(program->context, PROJECT_FILE, &error);
+    AUTO_CONFIG memories_config *config = memories_config_load(program->context, PROJECT_FILE, error);
     AUTO_JSON json_object *written = config ? document_take(memories_config_json(config)) : NULL;
     int failed = !written;
 
     if (!failed && !json_get(written, "name"))
-        failed = name_after_directory(config, &error);
-    if (!failed && environment_of(program))
-        failed = memories_config_set_environment(config, environment_of(program), &error);
-    if (!failed && program_has(program, OPTION_NAME))
-        failed = memories_config_set_name(config, program_value(program, OPTION_NAME), &error);
-    if (error)
-        return report_error(program, error);
-
-    *file = failed ? NULL : document_take(memories_config_json(config));
-    return *file ? EXIT_OK : report_no_memory(program);
+        failed = name_after_directory(config, error);
+    if (!failed && environment)
+        failed = memories_config_set_environment(config, environment, error);
+    if (!failed && name)
+        failed = memories_config_set_name(config, name, error);
+    return failed ? NULL : document_take(memories_config_json(config));
 }
 
 /* Whether no deployment has this name; the library would also accept the beginning of an id. false with *error if that
@@ -242,22 +246,39 @@ static int refuse_missing(const struct program *program, json_object *file)
 /* Sets project.name and *exists. Returns the exit code. */
 static int choose_deployment(struct program *program, unsigned gaps, bool *exists)
 {
-    AUTO_JSON json_object *file = NULL;
-    int code = read_file(program, &file);
-    if (code != EXIT_OK)
-        return code;
+    memories_error *error = NULL;
+    AUTO_JSON json_object *file =
+        read_file(program, environment_of(program), program_value(program, OPTION_NAME), &error);
+    if (!file)
+        return error ? report_error(program, error) : report_no_memory(program);
 
     program->project.name = strdup(json_get_string(file, "name"));
     if (!program->project.name)
         return report_no_memory(program);
 
-    memories_error *error = NULL;
     *exists = !is_unused(program, program->project.name, &error);
     if (error && gaps & GAP_MAY_BE_NEW)
         return report_error(program, error);
 
     memories_error_free(error); /* the command reports the cause, or works regardless, as with --from-cache */
     return *exists || gaps & GAP_MAY_BE_NEW ? EXIT_OK : refuse_missing(program, file);
+}
+
+void project_advise_deploy(const struct program *program, const char *id)
+{
+    if (!project_exists())
+        return;
+
+    AUTO_JSON json_object *stored = document_of_config(memories_export(program->context, id, NULL));
+    const char *environment = json_get_string(json_get(stored, "config"), "environment_name");
+    AUTO_JSON json_object *file = read_file(program, environment, NULL, NULL);
+    if (!file || !json_says(stored, "name", json_get_string(file, "name")))
+        return;
+
+    report_advice(program,
+                  "This update did not read " PROJECT_FILE " or ship your local changes. To do that, run: "
+                  "memories deploy%s%s",
+                  environment ? " --env " : "", environment ? environment : "");
 }
 
 /* ---- Commands that destroy data ---- */

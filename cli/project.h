@@ -2,7 +2,7 @@
  * project.h - completes a command line from the memories.yaml in the current directory
  *
  * The missing arguments are inserted before the command runs, so commands see the same arguments either way. A command
- * line that is complete without the file keeps its meaning, and the file is not read.
+ * line that is complete without the file keeps its meaning, whatever the file contains.
  */
 #ifndef CLI_PROJECT_H
 #define CLI_PROJECT_H
@@ -18,5 +18,8 @@ bool project_serves(const struct command *command);
  * deployment exists. Returns the exit code; errors have been printed. */
 int project_complete(struct program *program);
 void project_choice_clear(struct project_choice *choice);
+
+/* After an update without a file: names the command that ships the directory, if the file describes this deployment. */
+void project_advise_deploy(const struct program *program, const char *id);
 
 #endif

@@ -251,9 +251,8 @@ int run_update(struct program *program)
     code = work_finish(program, deployment, NULL, error);
     if (is_file)
         report_advice(program, "name the deployment before the file: memories update ID %s", settings->arguments[0]);
-    if (code == EXIT_OK && settings->argument_count < 2 && project_exists())
-        report_advice(program, "This update did not read " PROJECT_FILE " or ship your local changes. To do that, run: "
-                               "memories deploy");
+    if (code == EXIT_OK && settings->argument_count < 2)
+        project_advise_deploy(program, settings->arguments[0]);
     return code;
 }
 

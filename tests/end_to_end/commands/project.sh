@@ -103,6 +103,9 @@ expect 0 memories deploy --env staging
 equal "$(names)" "my-shop my-shop-staging"
 equal "$(memories -q run --env staging -- cat version)" three
 expect 0 memories update --env staging --set workload.environment.A=b
+contains "$err" "run: memories deploy --env staging"
+expect 0 memories update my-shop-staging
+contains "$err" "run: memories deploy --env staging"
 expect 2 memories status my-shop --env staging
 expect 2 memories status --env stagign
 
@@ -124,9 +127,17 @@ expect 0 answer y memories restore "$backup"
 expect 0 answer y memories delete --env staging
 equal "$(names)" my-shop
 
+echo "the file has no backup to remove"
+expect 2 memories backups --remove
+contains "$err" "backups needs"
+
 echo "a name is not taken for the beginning of an id"
 sed -i '1i name: standalone' memories.yaml
 expect 4 memories stop
+
+echo "the file is not recommended for another deployment"
+expect 0 memories update my-shop
+echo "$err" | lacks "memories deploy"
 
 echo "a broken file stops only the commands that need it"
 echo 'config: [' >>memories.yaml
