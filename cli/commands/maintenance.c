@@ -11,7 +11,7 @@ static int print_result(struct program *program, json_object *result)
     print_field("Deployment ID", json_get_string(result, "deployment_id"));
     print_field("Maintenance", json_get_string(result, "state"));
     if (!json_get_bool(result, "changed", true))
-        report_advice(program, "nothing changed: the maintenance page is already %s", json_get_string(result, "state"));
+        report_advice(program, "No changes: the maintenance page is already %s.", json_get_string(result, "state"));
     return EXIT_OK;
 }
 

@@ -116,6 +116,12 @@ static int refuse_older_gateways(const struct session *session, json_object *ent
     return 0;
 }
 
+/* A gateway that does not respond reports no page, but may still serve one. */
+static bool is_confirmed(const struct session *session, json_object *entries)
+{
+    return !json_find(entries, "gateway", "down") && maintenance_is_in_force(session->record, entries);
+}
+
 static int fail_unconfirmed(const struct session *session, memories_error **error)
 {
     error_set(error, MEMORIES_FAILED, "not all gateways of %s have confirmed that the maintenance page is %s",
@@ -131,7 +137,7 @@ static int await_gateways(struct session *session, memories_error **error)
         AUTO_JSON json_object *entries = ask_gateways(session, error);
         if (!entries)
             return MEMORIES_FAILED;
-        if (maintenance_is_in_force(session->record, entries))
+        if (is_confirmed(session, entries))
             return 0;
         if (wait_is_over(&wait))
             return fail_unconfirmed(session, error);
@@ -202,7 +208,7 @@ static char *set_page(memories_context *context, const char *id, json_object *pa
         return NULL;
 
     bool is_recorded = is_same_page(page, maintenance_of(session->record));
-    if (is_recorded && maintenance_is_in_force(session->record, entries))
+    if (is_recorded && is_confirmed(session, entries))
         return describe(session, false, error);
 
     if (record_and_realize(session, page, error) || await_gateways(session, error))

@@ -102,6 +102,16 @@ expect 2 memories maintenance on --page page.html
 contains "$err" "larger than"
 expect 2 memories maintenance on --page page.html --message both
 
+echo "a gateway that does not respond confirms nothing, also on a second try"
+gateway=$(pgrep -f -- "--ingress $MEMORIES_STATE_DIR/")
+continue_gateway() { [ -z "$gateway" ] || kill -CONT "$gateway"; }
+at_exit continue_gateway
+kill -STOP "$gateway"
+expect 1 memories maintenance off --timeout 5
+expect 1 memories maintenance off --timeout 5
+continue_gateway
+gateway=
+
 echo "off; a rollback to a release from that time does not bring the page back"
 expect 0 memories maintenance off
 contains "$(visit)" "one 8080 shop.test/a"
