@@ -75,13 +75,13 @@ int answers_write_files(const char *directory, const struct maintenance *mainten
     return write_response(directory, "maintenance.http", &maintenance_answer, maintenance->page, problem);
 }
 
-/* A response of HAProxy's own has to fit one buffer, beside its head. */
+/* A response of HAProxy's own has to fit one buffer, beside its head. Every connection gets buffers of this size. */
 void answers_write_global(struct buffer *text, const struct maintenance *maintenance)
 {
     size_t page_bytes = maintenance->page ? strlen(maintenance->page) : 0;
     buffer_printf(text, "    set-var " MAINTENANCE_VARIABLE " bool(%d)\n", maintenance->page != NULL);
     if (page_bytes > BUFFER_BYTES / 2)
-        buffer_printf(text, "    tune.bufsize %d\n", BUFFER_BYTES + MAINTENANCE_PAGE_BYTES_MAX);
+        buffer_printf(text, "    tune.bufsize %zu\n", BUFFER_BYTES + page_bytes);
 }
 
 void answers_write_defaults(struct buffer *text)

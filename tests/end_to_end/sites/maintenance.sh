@@ -95,6 +95,10 @@ echo "a page of the user's, up to its limit"
 python3 -c 'print("<h1>Ours</h1>".ljust(65531, "x") + "last")' >page.html
 expect 0 memories maintenance on --page page.html
 is_on xlast
+python3 -c 'print("<h1>Ours</h1>".ljust(9000, "x") + "small")' >small.html
+expect 0 memories maintenance on --page small.html
+is_on xsmall
+expect 0 memories maintenance on --page page.html
 expect 0 memories maintenance on --page page.html --json
 equal "$(echo "$out" | jq -r '"\(.state) \(.changed)"')" "on false"
 echo >>page.html
