@@ -33,6 +33,7 @@
 #define BASE64_LINE_MIN 16
 #define NO_BREAK_SPACE "\xC2\xA0"
 
+#define UNKNOWN_NOTATION "contains a ${ that is neither ${NAME} nor ${NAME:-DEFAULT}"
 #define QUOTE_IT "to keep the value exactly as it is written, put it in single quotes"
 
 struct reader {
@@ -104,6 +105,13 @@ static void judge_unquoted(struct reader *reader, const char *text)
                               "put the value in single quotes");
 }
 
+/* at: follows "${". Only Compose and shells know the other forms, such as ${NAME:+OTHER}. */
+static bool is_common_notation(const char *at)
+{
+    at += strspn(at, UPPER_CASE LOWER_CASE DIGITS "_");
+    return *at == '}' || text_begins_with(at, ":-");
+}
+
 /* Compose and shells replace $NAME and $$, Kamal runs $(COMMAND), and the others keep all three. */
 static void judge_dollars(struct reader *reader, const char *text)
 {
@@ -111,6 +119,8 @@ static void judge_dollars(struct reader *reader, const char *text)
         if (at[1] == '(')
             refuse_entry(reader, "contains $(, but commands in the file are not run",
                          "write the command's output into the file; or, " QUOTE_IT);
+        else if (at[1] == '{' && !is_common_notation(at + 2))
+            refuse_entry(reader, UNKNOWN_NOTATION, QUOTE_IT);
         else if (isalpha((unsigned char)at[1]) || at[1] == '_' || at[1] == '$')
             refuse_entry(reader, "contains a $ that some dotenv programs replace and others keep",
                          QUOTE_IT "; to insert a variable, write ${NAME}");
@@ -175,7 +185,7 @@ static void refuse_missing(void *context, const char *name, bool is_required, st
 
 static void refuse_notation(void *context, const char *name, enum notation_flaw flaw, struct buffer *result)
 {
-    refuse_entry(context, "contains a ${ that is neither ${NAME} nor ${NAME:-DEFAULT}", QUOTE_IT);
+    refuse_entry(context, UNKNOWN_NOTATION, QUOTE_IT);
 }
 
 /* ---- An entry ---- */
