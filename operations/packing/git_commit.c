@@ -13,12 +13,13 @@
 #define OUTPUT_BYTES_MAX (32u << 20)
 #define TIMEOUT_MS 20000
 
-/* A hook's variables name another repository. */
-#define GIT(directory, ...)                                                                      \
-    (const char *const[])                                                                        \
-    {                                                                                            \
-        "env", "-uGIT_DIR", "-uGIT_WORK_TREE", "-uGIT_INDEX_FILE", "GIT_ALLOW_PROTOCOL=", "git", \
-            "--no-optional-locks", "-c", "core.fsmonitor=", "-C", directory, __VA_ARGS__, NULL   \
+/* A hook's variables name another repository. With GIT_CONFIG, `git config` would not list the repository's filters. */
+#define GIT(directory, ...)                                                                                      \
+    (const char *const[])                                                                                        \
+    {                                                                                                            \
+        "env", "-uGIT_DIR", "-uGIT_WORK_TREE", "-uGIT_INDEX_FILE", "-uGIT_COMMON_DIR", "-uGIT_OBJECT_DIRECTORY", \
+            "-uGIT_CONFIG", "GIT_ALLOW_PROTOCOL=", "git", "--no-optional-locks", "-c", "core.fsmonitor=", "-C",  \
+            directory, __VA_ARGS__, NULL                                                                         \
     }
 
 /* Returns the output as a new string; NULL if git has failed or is not installed. */

@@ -94,10 +94,10 @@ release_is 3 "$head" False
 expect 0 memories rollback shop 1
 release_is 4 "$first" False
 
-echo "a repository's own filter is not run"
+echo "a repository's own filter is not run, even if GIT_CONFIG hides it from git config"
 echo '* filter=own' >.gitattributes
 git config filter.own.clean "touch '$test_dir/filtered'; cat"
 touch web.sh
-expect 0 memories update shop ../shop.yaml
+expect 0 env GIT_CONFIG=/dev/null memories update shop ../shop.yaml
 release_is 5 "$head" None
 [ ! -e "$test_dir/filtered" ] || fail "git has run the filter"
