@@ -484,9 +484,12 @@ static bool has_idle_gateway(json_object *gateways)
 
 /* ---- The whole ---- */
 
-static void print_maintenance(json_object *page)
+static void print_maintenance(json_object *status)
 {
-    if (json_says(page, "state", "on"))
+    json_object *page = json_get(status, "maintenance");
+    if (is_stopped(status) && json_says(page, "wanted", "on"))
+        form_row(LABEL("Maintenance"), DOUBTFUL("on"), ": visitors will get status 503 when the deployment starts");
+    else if (json_says(page, "state", "on"))
         form_row(LABEL("Maintenance"), DOUBTFUL("on"), ": visitors get status 503 (turned on %s)",
                  time_of(page, "since").text);
     else if (page)
@@ -499,7 +502,7 @@ static void print_rows(json_object *status)
     const char *capacity = json_get_string(json_get(status, "room"), "message");
     print_heading(status);
     print_urls(status);
-    print_maintenance(json_get(status, "maintenance"));
+    print_maintenance(status);
     print_release(status);
     print_leader(status);
     if (!json_count(json_get(status, "services")))

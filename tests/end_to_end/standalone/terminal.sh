@@ -101,3 +101,8 @@ touch web.sh
 expect 0 env GIT_CONFIG=/dev/null memories update shop ../shop.yaml
 release_is 5 "$head" None
 [ ! -e "$test_dir/filtered" ] || fail "git has run the filter"
+
+echo "a stopped deployment's maintenance page is not a problem"
+expect 0 memories maintenance shop on
+expect 0 memories stop shop
+on_terminal status shop | finds '^Maintenance: on: .* when the deployment starts'
