@@ -46,7 +46,7 @@ static const struct {
     [DECISION_UNSTARTED] = { "healing/waiting",
                              "a program is waiting for its files, or for a command that must run first",
                              "see the details with `memories status`, and continue with", "resume", false },
-    [DECISION_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause",
+    [DECISION_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause of the failure",
                            "correct the update, or roll back with", "update --rollback", false },
     [DECISION_OUTDATED] = { "healing/outdated",
                             "the node's operating system has changed since the build or the database was "

@@ -171,23 +171,26 @@ static const struct family families[] = {
     { "memories_deployment_info", "Always 1; the labels give the topology and the provider.", .add = add_info },
     { "memories_deployment_status", "Always 1; a label gives the status.", .add = add_status },
     { "memories_deployment_up",
-      "1 if the deployment was healthy at the last reconcile pass, else 0; only for deployments that should be "
-      "running.",
+      "1 if the deployment was healthy at the agent's last check, else 0; only for deployments that should be running.",
       .add = add_up },
     { "memories_deployment_busy", "1 while the agent or another process works on the deployment, else 0.",
       .add = add_busy },
-    { "memories_deployment_visited_timestamp_seconds", "Time of the last reconcile pass.", add_time, "", "seen_ms" },
+    { "memories_deployment_visited_timestamp_seconds", "Time at which the agent last checked the deployment.", add_time,
+      "", "seen_ms" },
     { "memories_deployment_nodes", "Number of nodes in the deployment.", add_count, "", "member_count" },
     { "memories_deployment_healthy_nodes", "Number of healthy nodes in the deployment.", add_count, "",
       "healthy_count" },
     { "memories_deployment_incidents", "Number of open incidents of the deployment, including alerts.",
       .add = add_incidents },
-    { "memories_deployment_attempts", "Actions of a controller that have not helped yet.", .add = add_attempts },
+    { "memories_deployment_attempts", "Number of unsuccessful attempts by the agent at a task such as healing.",
+      .add = add_attempts },
     { "memories_node_healthy", "1 if the node is healthy, else 0.", add_each, "/seen/members", "healthy" },
     { "memories_node_disk_free_bytes", "Space that services can still use on a file system.", add_each, "/seen/space",
       "free_bytes" },
-    { "memories_node_disk_used_percent", "How full a file system is, in bytes or else in inodes.", add_each,
-      "/seen/space", "used_percent" },
+    { "memories_node_disk_used_percent",
+      "Percentage of the bytes or inodes of a file system that are in use, whichever "
+      "is higher.",
+      add_each, "/seen/space", "used_percent" },
     { "memories_service_replicas", "Desired number of tasks of the service.", add_each, "/seen/services", "replicas" },
     { "memories_service_running_replicas", "Number of running tasks of the service.", add_each, "/seen/services",
       "running" },
@@ -224,7 +227,7 @@ void metrics_write(struct buffer *text, json_object *entries, json_object *incid
     add_gauge(text, "memories_agent_deployments", "Deployments in the state directory.", (int64_t)json_count(entries));
     add_gauge(text, "memories_agent_incidents", "Open incidents that are not about one deployment.",
               count_incidents(incidents, NULL));
-    add_gauge(text, "memories_agent_log_followers", "Pages for which logs are being followed.",
+    add_gauge(text, "memories_agent_log_followers", "Number of open status pages for which logs are being followed.",
               (int64_t)contexts_count_lent(CONTEXT_FOR_LOGS));
     for (const struct family *family = families; family < families + ARRAY_COUNT(families); family++) {
         add_heading(text, family->name, family->help);

@@ -224,7 +224,10 @@ static int execute(struct executor *executor, memories_error **error)
         return fail_out_of_time(executor, error);
     if (executor->failing)
         return error_no_memory(error);
-    return error_set(error, MEMORIES_INTERNAL, "the plan of %s can't continue", engine->deployment);
+    return error_set(error, MEMORIES_INTERNAL,
+                     "internal error: the plan of %s can't continue, although some of its operations "
+                     "are unfinished",
+                     engine->deployment);
 }
 
 int engine_execute(struct engine *engine, struct plan *plan, json_object *recorded, bool stopped, bool goes_on,

@@ -203,7 +203,8 @@ static memories_error *too_late(const struct engine *engine, const struct task *
 static memories_error *gone_again(const struct task *task)
 {
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_FAILED, "the parts of %s that an earlier run created no longer exist", task->key);
+    error_set(&error, MEMORIES_FAILED, "the parts of %s that an earlier run created no longer exist at the provider",
+              task->key);
     if (error)
         error->effect = MEMORIES_EFFECT_REFUSED;
     return error;

@@ -112,7 +112,9 @@ static int32_t host_cancelled(struct memories_call *call)
         return false;
 
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_TIMEOUT, "the time limit has passed, and %s is still running its slot %s",
+    error_set(&error, MEMORIES_TIMEOUT,
+              "the time limit has passed, and %s is still running its slot %s (a plugin "
+              "callback)",
               call->plugin->path, call->slot);
     call_report(call, error);
     return true;

@@ -329,7 +329,9 @@ static int take_plugin(struct plugin *plugin, struct message *hello, memories_er
         if (message_number(hello))
             memcpy((char *)&plugin->ops + loader_slots[i].offset, &filled, sizeof filled);
     if (hello->failed || !plugin->name || !plugin->version || !plugin->licence)
-        return error_set(error, MEMORIES_INTERNAL, "the process of the isolated plugin does not identify the plugin");
+        return error_set(error, MEMORIES_INTERNAL,
+                         "the process of the isolated plugin does not identify the plugin by its name, "
+                         "version and licence");
     return 0;
 }
 

@@ -220,7 +220,9 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
     json_each_member(actions, name, action) {
         json_object *document = json_get(action, "schema");
         if (!plugin->ops.topology.act)
-            return error_set(error, MEMORIES_INVALID, "it declares the action %s, but does not implement the slot act",
+            return error_set(error, MEMORIES_INVALID,
+                             "it declares the action %s, but does not implement the slot act (the plugin "
+                             "callback that runs actions)",
                              name);
         AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, name, error) : NULL;
         if (document && !schema)

@@ -171,7 +171,8 @@ static int check_free(struct store *store, const char *deployment, int64_t *fenc
                       memories_error **error)
 {
     AUTO_STATEMENT sqlite3_stmt *row = NULL;
-    int failed = DATABASE_FIND(store, &row, "read a lease", error, LEASE_SQL, SQL_TEXT(deployment));
+    int failed =
+        DATABASE_FIND(store, &row, "read the deployment's lock (lease)", error, LEASE_SQL, SQL_TEXT(deployment));
     if (!row)
         return failed ? failed : no_deployment(deployment, error);
     *fence = sqlite3_column_int64(row, 3);
@@ -187,7 +188,7 @@ static int write_lease(struct store *store, const char *deployment, const char *
                        memories_error **error)
 {
     int64_t now = store_now_ms(store);
-    return DATABASE_RUN(store, "acquire the lease", error,
+    return DATABASE_RUN(store, "acquire the deployment's lock (lease)", error,
                         "UPDATE deployments SET lease_owner = ?1, lease_since_ms = ?2, lease_expires_ms = ?3,"
                         " lease_fence = ?4 WHERE id = ?5",
                         SQL_TEXT(owner), SQL_INT(now), SQL_INT(now + ttl_ms), SQL_INT(fence), SQL_TEXT(deployment));
@@ -198,7 +199,8 @@ static int check_revision(const struct lease *lease, int64_t revision, memories_
     if (!revision || revision == lease_revision(lease->fence))
         return 0;
     return error_with_hint(error, MEMORIES_BUSY,
-                           "read the deployment's record again, and decide based on its current state",
+                           "read the deployment's record again, and decide whether the operation is still needed in "
+                           "its current state",
                            "another process has changed %s since this operation was planned", lease->deployment);
 }
 
@@ -283,7 +285,8 @@ int store_deployment_begin(struct store *store, json_object *record, int64_t ttl
 int lease_check(struct store *store, const char *deployment, int64_t fence, memories_error **error)
 {
     AUTO_STATEMENT sqlite3_stmt *row = NULL;
-    int failed = DATABASE_FIND(store, &row, "read a lease", error, LEASE_SQL, SQL_TEXT(deployment));
+    int failed =
+        DATABASE_FIND(store, &row, "read the deployment's lock (lease)", error, LEASE_SQL, SQL_TEXT(deployment));
     if (failed || (row && sqlite3_column_int64(row, 3) == fence))
         return failed;
     error_set(error, MEMORIES_BUSY, "another process has taken over the work on %s", deployment);
@@ -295,7 +298,8 @@ int lease_check(struct store *store, const char *deployment, int64_t fence, memo
 static int request_end(struct store *store, const char *deployment, memories_error **error)
 {
     AUTO_STATEMENT sqlite3_stmt *row = NULL;
-    int failed = DATABASE_FIND(store, &row, "read a lease", error, LEASE_SQL, SQL_TEXT(deployment));
+    int failed =
+        DATABASE_FIND(store, &row, "read the deployment's lock (lease)", error, LEASE_SQL, SQL_TEXT(deployment));
     if (!row)
         return failed ? failed : no_deployment(deployment, error);
     const char *owner = column_text(row, 0);
@@ -318,7 +322,7 @@ bool store_lease_is_interrupted(struct store *store, const struct lease *lease)
 {
     LOCK_SCOPE(&store->lock);
     AUTO_STATEMENT sqlite3_stmt *row = NULL;
-    DATABASE_FIND(store, &row, "read a lease", NULL, LEASE_SQL, SQL_TEXT(lease->deployment));
+    DATABASE_FIND(store, &row, "read the deployment's lock (lease)", NULL, LEASE_SQL, SQL_TEXT(lease->deployment));
     AUTO_JSON json_object *owner = NULL;
     if (row && sqlite3_column_int64(row, 3) == lease->fence)
         column_json(store, row, 0, &owner, NULL);
@@ -328,7 +332,7 @@ bool store_lease_is_interrupted(struct store *store, const struct lease *lease)
 int store_lease_renew(struct store *store, const struct lease *lease, int64_t ttl_ms, memories_error **error)
 {
     return FENCED_TRANSACTION(store, COMMIT_NOW, lease->deployment, lease->fence,
-                              DATABASE_RUN(store, "renew the lease", error,
+                              DATABASE_RUN(store, "renew the deployment's lock (lease)", error,
                                            "UPDATE deployments SET lease_expires_ms = ?1 WHERE id = ?2",
                                            SQL_INT(store_now_ms(store) + ttl_ms), SQL_TEXT(lease->deployment)),
                               error);
@@ -337,7 +341,7 @@ int store_lease_renew(struct store *store, const struct lease *lease, int64_t tt
 /* The owner stays on record, for lease_last_work. */
 int lease_give_back(struct store *store, const struct lease *lease, memories_error **error)
 {
-    return DATABASE_RUN(store, "release the lease", error,
+    return DATABASE_RUN(store, "release the deployment's lock (lease)", error,
                         "UPDATE deployments SET lease_expires_ms = 0 WHERE id = ?1 AND lease_fence = ?2",
                         SQL_TEXT(lease->deployment), SQL_INT(lease->fence));
 }

@@ -26,7 +26,7 @@ static json_object *find(struct store *store, const char *deployment, memories_e
     if (code == SQLITE_DONE)
         return STEAL(none);
     if (code != SQLITE_ROW) {
-        database_error(store, "read the lineages", error);
+        database_error(store, "read the record of the deployment's data history", error);
         return NULL;
     }
     json_object *found;
@@ -51,9 +51,9 @@ static int replace(struct store *store, const char *deployment, int64_t revision
     if (!json_equal(present, former))
         return error_set(error, MEMORIES_CONFLICT, "another process has just recorded the data of %s", deployment);
     if (sqlite3_exec(store->database, CREATE_LINEAGES, NULL, NULL, NULL) != SQLITE_OK)
-        return database_error(store, "record the lineages", error);
-    return DATABASE_RUN(store, "record the lineages", error, "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)",
-                        SQL_TEXT(deployment), SQL_JSON(lineages));
+        return database_error(store, "record the deployment's data history", error);
+    return DATABASE_RUN(store, "record the deployment's data history", error,
+                        "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)", SQL_TEXT(deployment), SQL_JSON(lineages));
 }
 
 int store_lineages_replace(struct store *store, const char *deployment, int64_t revision, json_object *former,

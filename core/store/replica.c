@@ -149,7 +149,9 @@ static int apply(struct applying applying, const void *changes, size_t bytes, me
                                                         (void *)(uintptr_t)changes, has_table, on_conflict, &applying);
     if (!code && !applying.lacks_table)
         return 0;
-    error_set(error, MEMORIES_FAILED, "an entry of the log is inconsistent with the entries before it");
+    error_set(error, MEMORIES_FAILED,
+              "an entry of the shared state's change log is inconsistent with the entries "
+              "before it");
     error_where(error, "%s", applying.store->path);
     error_cause(error, "%s",
                 code ? sqlite3_errstr(code) : "the entry changes a table that this version of memories does not know");

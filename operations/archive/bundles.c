@@ -167,7 +167,7 @@ static int read_manifest(struct part *part, int64_t bytes, const char *digest, s
     failed = manifest_read(file, digest, manifest, &problem);
     if (failed != MEMORIES_INVALID)
         return error_move(error, STEAL(problem));
-    backup_refuse(part->name, "has a damaged bundle", error);
+    backup_refuse(part->name, "has a damaged bundle of application files", error);
     error_cause(error, "%s", memories_error_cause(problem));
     return failed;
 }

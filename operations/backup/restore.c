@@ -115,7 +115,8 @@ memories_error *restore_blame(const struct session *session, bool was_tried, mem
     if (output)
         error_output(&error, "%s", output);
     if (was_tried)
-        error_hint(&error, "check whether the backup was created with the same version of the programs");
+        error_hint(&error, "check whether the backup was created with the same version of the programs that the "
+                           "deployment runs now");
     else
         error_hint(&error, "%s", memories_error_hint(problem) ? memories_error_hint(problem) : "run the command again");
     memories_error_free(problem);
@@ -168,7 +169,8 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     if (!restore_is_live(session->topology) && node_data_may_go_on_alone(session)) {
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
                        "the restore is not rolled back, because the node may have accepted new writes");
-        error_deployment_hint(error, "remove the cause, and finish the restore: memories resume %s", session->id);
+        error_deployment_hint(error, "fix the cause of the failure, and finish the restore: memories resume %s",
+                              session->id);
         return false;
     }
 
@@ -201,7 +203,9 @@ int restore_check_able(const struct plugin *topology, const struct plugin *provi
         return 0;
     if (topology->ops.topology.restore || restore_has_files(topology))
         return restore_check_provider(provider, error);
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "restore the programs' data with their own tools",
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "restore the programs' data with their own tools, such as a database's restore "
+                           "command",
                            "topology %s can't restore backups", topology->name);
 }
 

@@ -138,7 +138,9 @@ static int fetch(struct session *session, const struct backup_file *file, const 
     AUTO_JSON json_object *whole = backup_secrets_read(session->context, file);
     json_object *recipe = json_get_object(whole, "archive");
     if (!recipe)
-        return error_set(error, MEMORIES_DENIED, "the archive was opened with another state directory");
+        return error_set(error, MEMORIES_DENIED,
+                         "the archive was opened with another state directory, so this state directory "
+                         "can't decrypt its access settings");
     bool is_shipped = shipment_of(json_at(record_nodes(session->record), 0));
     if (json_set_bool(recipe, "awaits_release", is_shipped && restore_changes_release(session, whole)) ||
         json_take_members(recipe, json_get(record_spec(session->record), "postgres"),

@@ -32,7 +32,9 @@ static int check_role(const struct plugin *provider, json_object *config, memori
     json_object *archive = care_archive_key(config);
     json_object *support = json_get_object(provider->description, "archive_role");
     if (!support)
-        return error_with_hint(error, MEMORIES_INVALID, use_keys, "provider %s can't give its nodes a role",
+        return error_with_hint(error, MEMORIES_INVALID, use_keys,
+                               "provider %s can't give its nodes a role (a cloud identity) for access to the "
+                               "backup archive",
                                provider->name);
 
     const char *prefix = json_get_string(support, "prefix");
@@ -41,7 +43,7 @@ static int check_role(const struct plugin *provider, json_object *config, memori
                                provider->name, prefix);
     if (json_get(archive, "keys"))
         return error_with_hint(error, MEMORIES_INVALID, "remove the key backup.archive.keys",
-                               "the archive has both a role and access keys");
+                               "the archive has both a role and access keys, but can use only one kind of credentials");
 
     const char *key = services_role_key(provider->description);
     if (json_get(config, key))

@@ -57,7 +57,10 @@ int baseline_plan(const struct schema *schema, const struct call_environment *en
         return error_move(error, STEAL(problem));
 
     if (!preserve_has_same_nodes(record_spec(blueprint->preserved), blueprint->baseline))
-        return preserve_refuse(blueprint, "this version plans different nodes for the stored configuration", error);
+        return preserve_refuse(blueprint,
+                               "this version plans different nodes for the stored configuration than the "
+                               "deployment currently has",
+                               error);
     return 0;
 }
 

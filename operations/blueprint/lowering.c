@@ -79,7 +79,10 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
     blueprint->choices = json_ref(json_get_object(answer, "choices"));
     json_replace(&blueprint->system_changes, json_ref(json_get_object(answer, "system_changes")));
     if (!blueprint->choices)
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: `prepare` returned no choices", provider->name);
+        return error_set(error, MEMORIES_INTERNAL,
+                         "provider %s: `prepare` returned no choices; the plugin is defective, because "
+                         "this callback must return the settings that it selected in the field `choices`",
+                         provider->name);
     if (late_addresses_fill(blueprint->choices, earlier))
         return error_no_memory(error);
     return json_add_all(blueprint->notes, json_get_array(answer, "notes")) ? error_no_memory(error) : 0;
@@ -195,8 +198,8 @@ static int lower_any_revision(const struct plugin *provider, void *instance, con
         blueprint_make_resources(provider, instance, environment, blueprint, NULL, &ignored))
         return error_move(error, STEAL(problem));
     return notes_warn(blueprint->notes, NULL,
-                      "the nodes' setup from an earlier version has become too large for the provider, so the nodes "
-                      "get the current setup in a rolling restart")
+                      "the nodes' setup instructions from an earlier version have become too large for the provider, "
+                      "so the nodes get the current setup in a rolling restart")
                ? error_no_memory(error)
                : 0;
 }

@@ -208,7 +208,7 @@ int shipments_split(json_object *spec, memories_error **error)
         if (json_find_having(files, "source") || json_find_having(files, "program"))
             return error_set(error, MEMORIES_INTERNAL,
                              "topology %s: a file of node %s has a `source`, which requires `shipment` in the node's "
-                             "spec",
+                             "spec (the specification that the plugin returns)",
                              json_get_string(spec, "topology"), json_get_string(node, "name"));
     }
     return 0;

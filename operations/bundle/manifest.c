@@ -222,7 +222,7 @@ int manifest_read(FILE *file, const char *digest, struct manifest *manifest, mem
     if (!failed)
         return 0;
     manifest_clear(manifest);
-    error_set(error, failed, "the bundle %.12s is damaged", digest);
+    error_set(error, failed, "the stored copy of the application files in the bundle %.12s is damaged", digest);
     error_cause(error, "%s", memories_error_message(problem));
     return failed;
 }
@@ -232,7 +232,10 @@ int manifest_load(const char *state_dir, const char *digest, struct manifest *ma
     AUTO_FREE char *path = bundle_manifest_path(state_dir, digest);
     AUTO_FILE FILE *file = path ? fopen(path, "re") : NULL;
     if (!file && errno == ENOENT)
-        return error_set(error, MEMORIES_NOT_FOUND, "the bundle %.12s is not in %s", digest, state_dir);
+        return error_set(error, MEMORIES_NOT_FOUND,
+                         "the stored copy of the application files is missing: the bundle %.12s is not in "
+                         "%s",
+                         digest, state_dir);
     if (!file)
         return path ? error_set_errno(error, errno, "can't open %s", path) : error_no_memory(error);
     return manifest_read(file, digest, manifest, error);

@@ -111,7 +111,9 @@ json_object *adoption_begin(struct session *session, json_object *disks, memorie
     json_each_member(disks, node, given) {
         json_object *outputs = json_get_object(json_get(answer, "disks"), node);
         if (!outputs || !choices) {
-            error_set(error, MEMORIES_INTERNAL, "provider %s: `prepare` returned no disk for %s, or no choices",
+            error_set(error, MEMORIES_INTERNAL,
+                      "provider %s: `prepare` returned no disk for %s, or no choices; the plugin is "
+                      "defective, because this callback must return the fields `disks` and `choices`",
                       session->provider->name, node);
             return NULL;
         }
@@ -133,5 +135,5 @@ void adoption_undo(struct session *session, json_object *adoption)
     session_mark_stale(session);
     if (store_resource_adopt(session->store, session->id, session->lease->fence, json_get(adoption, "former"), NULL))
         session_printf(session, MEMORIES_EVENT_WARNING, "adopt",
-                       "the disk remains adopted, so the next update attaches it to the node");
+                       "the disk remains adopted as the node's data disk, so the next update attaches it to the node");
 }

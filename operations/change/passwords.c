@@ -183,8 +183,8 @@ static int require_support(struct session *used, memories_error **error)
     json_each_member(json_get(record_spec(used->record), SPEC_ROTATION), name, spare)
         if (!json_has_string(tokens, name) || (spare && !json_has(tokens, spare)))
             return error_set(error, MEMORIES_INTERNAL,
-                             "topology %s: `tokens` lacks \"%s\", which `rotation` lists, or lacks its spare "
-                             "token",
+                             "topology %s: `tokens` lacks \"%s\", which `rotation` lists, or lacks its spare token; "
+                             "the deployment specification that the plugin returned is invalid",
                              used->topology->name, name);
     if (rotates_tokens(used->record) && !certificates_are_changeable(used->provider, record_resources(used->record)))
         return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't replace the secrets of existing nodes",

@@ -164,7 +164,7 @@ static int keep_access_and_past(struct session *session, json_object *release, j
     json_object *present = care_archive_key(record_config(last));
     if (!previous || !present) {
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                       "this rollback turns backup.archive %s; with defaults: \"1.2\" it would not",
+                       "this rollback turns backup.archive %s; with defaults: \"1.2\" it would not change that setting",
                        previous ? "on" : "off");
         return 0;
     }

@@ -347,7 +347,8 @@ memories_config *config_copy_to_deploy(const memories_config *config, memories_e
 {
     if (config && config->assignments) {
         error_set(error, MEMORIES_INVALID,
-                  "changes to a stored configuration can't be used to create a new deployment");
+                  "changes to a stored configuration can't be used to create a new deployment; a complete "
+                  "configuration is required");
         return NULL;
     }
     AUTO_CONFIG memories_config *copy = config_copy(config, error);

@@ -241,7 +241,9 @@ static int check_key(struct reader *reader, const yaml_event_t *event, json_obje
         return MEMORIES_INVALID;
     const char *key = (const char *)event->data.scalar.value;
     if (is_merge_key(event) && !reader->is_foreign)
-        return fail(reader, event->start_mark, "write the keys out; &anchors and *aliases of whole values work",
+        return fail(reader, event->start_mark,
+                    "write the keys out instead of merging them with <<; &anchors and *aliases of "
+                    "whole values work",
                     "merge keys (<<) are not part of YAML 1.2");
     json_object *earlier;
     if (!json_object_object_get_ex(object, key, &earlier))

@@ -165,7 +165,7 @@ int context_open_provider(memories_context *context, const memories_config *conf
     *questions = (struct provider_questions){ 0 };
     if (!config->provider)
         return error_with_hint(error, MEMORIES_INVALID, "specify a provider, for example: --provider aws",
-                               "the provider is not known");
+                               "no provider is specified");
     int failed = FIRST_FAILURE(context_check(context, error), make_state_dir(context, error));
     struct http_client *http = failed ? NULL : context_http(context, error);
     questions->provider = http ? context_provider(context, config->provider, config->config, error) : NULL;

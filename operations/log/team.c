@@ -146,7 +146,9 @@ int team_newest_key(struct team *team, struct key *key, memories_error **error)
 {
     HOLD(team);
     if (team->catalog.key_count == 0)
-        return error_set(error, MEMORIES_INTERNAL, "the shared state is used before its catalog was read");
+        return error_set(error, MEMORIES_INTERNAL,
+                         "internal error: the shared state is used before its catalog (the list of keys "
+                         "and deployments) was read");
     *key = team->catalog.keys[team->catalog.key_count - 1].key;
     return 0;
 }

@@ -19,7 +19,8 @@
 
 static int overtaken(const struct log *log, memories_error **error)
 {
-    return error_set(error, MEMORIES_CONFLICT, "somebody else has written to the log of %s", log->id);
+    return error_set(error, MEMORIES_CONFLICT, "somebody else has written to the log of %s in the shared state",
+                     log->id);
 }
 
 /* Moves *position on, also after an error. Nobody else writes an entry 1 of the same name, so the lock can be tested
@@ -75,7 +76,10 @@ static int confirm(const struct log *log, struct log_position *position, struct 
 static int check_position(const struct log *log, const struct log_position *position, memories_error **error)
 {
     if (position->number < 1 || memcmp(position->mark, log->mark, sizeof position->mark) != 0)
-        return error_set(error, MEMORIES_INTERNAL, "the log of %s was written before it was read", log->id);
+        return error_set(error, MEMORIES_INTERNAL,
+                         "internal error: the log of %s was written before it was read from the shared "
+                         "state",
+                         log->id);
     return 0;
 }
 

@@ -77,7 +77,7 @@ static void roll_back(struct migration *migration, int code, memories_error **er
     memories_error *outcome = NULL;
     if (failed) {
         error_set(&outcome, code, "rolling back to %s also failed", source->id);
-        error_hint(&outcome, "remove the cause, and run: memories resume %s", source->id);
+        error_hint(&outcome, "fix the cause of the failure, and run: memories resume %s", source->id);
     } else {
         error_set(&outcome, code, "the migration was rolled back; %s is serving as before",
                   uses_name_of(source->record));

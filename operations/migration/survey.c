@@ -126,7 +126,7 @@ static int require_disk_space(const struct survey *survey, json_object *found, m
     size_t nodes = restore_is_live(survey->target->topology) ? 0 : json_count(json_get(survey->wanted->spec, "nodes"));
     int64_t bytes = json_get_int(found, "bytes", 0) + json_get_int(found, "taken_bytes", 0) * (COPIES + (int64_t)nodes);
     return backup_room_require(survey->source->context, "a temporary copy of the data; nothing was stopped", bytes,
-                               "move that directory to a larger disk", error);
+                               "move the state directory to a larger disk", error);
 }
 
 memories_backup_file *survey_convert(struct session *source, struct session *target,

@@ -148,7 +148,8 @@ static int check_reference(struct packing *packing, const memories_config *confi
     if (!failed && (may_be_directory || manifest_is_single_file(&manifest)))
         return 0;
     AUTO_FREE char *reason =
-        failed ? error_reason(problem) : text_format("the bundle %.12s is not a single file", digest);
+        failed ? error_reason(problem)
+               : text_format("expected the stored copy of one file, but the bundle %.12s is not a single file", digest);
     if (!reason)
         return error_no_memory(error);
     error_set(error, MEMORIES_INVALID, "%s", reason);

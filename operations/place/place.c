@@ -189,7 +189,8 @@ static int try_batch(struct place *place, struct batch batch, struct place_limit
     for (size_t i = 0; i < batch.count; i++) {
         compare(&batch.requests[i], &reads[i]);
         if (!failed && reads[i].outcome == PLACE_ABSENT)
-            failed = error_set(error, MEMORIES_TRANSIENT, "%s can be neither created nor read", reads[i].name);
+            failed =
+                error_set(error, MEMORIES_TRANSIENT, "the object %s can be neither created nor read", reads[i].name);
         if (batch.requests[i].outcome == PLACE_UNKNOWN)
             place_requests_clear(&batch.requests[i], 1);
     }

@@ -74,7 +74,9 @@ static int add_drift(struct session *session, const struct blueprint *blueprint,
     AUTO_JSON json_object *changes = outside_changes_find(session, recorded, &problem);
     if (!changes) {
         AUTO_FREE char *reason = error_reason(problem);
-        AUTO_FREE char *text = reason ? text_format("drift is unknown: %s", reason) : NULL;
+        AUTO_FREE char *text =
+            reason ? text_format("can't check for changes made outside of memories, so drift is unknown: %s", reason)
+                   : NULL;
         return !text || notes_warn(blueprint->notes, NULL, text);
     }
 

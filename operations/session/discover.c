@@ -22,6 +22,9 @@ json_object *provider_discover(const struct plugin *provider, void *instance,
         error_no_memory(error);
     else if (!call_instance_question(provider, environment, "discover", instance, request, &answer, error) &&
              !json_get_array(answer, "resources"))
-        error_set(error, MEMORIES_INTERNAL, "provider %s: `discover` returned no resources", provider->name);
+        error_set(error, MEMORIES_INTERNAL,
+                  "provider %s: `discover` returned no resources; the plugin is defective, because "
+                  "this callback must return a list in the field `resources`",
+                  provider->name);
     return json_get_array(answer, "resources") ? STEAL(answer) : NULL;
 }

@@ -122,7 +122,8 @@ int login_ask(struct login *login, struct session *session, const struct login_r
         return failed;
     json_object *command = json_get_array(login->answer, "command");
     if (!json_count(command))
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: `enter` returned no command", provider->name);
+        return error_set(error, MEMORIES_INTERNAL,
+                         "provider %s: `enter` returned no command for logging in to the node", provider->name);
     read_failures(login, provider);
     login->arguments = child_arguments(command);
     return login->arguments ? 0 : error_no_memory(error);

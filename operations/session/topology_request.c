@@ -149,7 +149,10 @@ json_object *session_topology_ask(struct session *session, json_object *resource
     }
     if (json_object_is_type(answer, json_type_object))
         return filter_document(session, STEAL(answer));
-    error_set(error, MEMORIES_INTERNAL, "topology %s: `status` returned no document", session->topology->name);
+    error_set(error, MEMORIES_INTERNAL,
+              "topology %s: `status` returned no document; the plugin is defective, because "
+              "this callback must return the deployment's status",
+              session->topology->name);
     return NULL;
 }
 

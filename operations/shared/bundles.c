@@ -127,8 +127,13 @@ static int write_archive(memories_context *context, const struct log_file *file,
     backup_writer_free(writer);
     if (failed || !is_damaged)
         return failed;
-    error_set(error, MEMORIES_FAILED, "a file of the bundle %.12s does not match its checksum", file->name);
-    error_hint(error, "move %s/bundles away, and run an update with the configuration file that refers to the files",
+    error_set(error, MEMORIES_FAILED,
+              "a stored application file is damaged: a file of the bundle %.12s does not match "
+              "its checksum",
+              file->name);
+    error_hint(error,
+               "move the directory %s/bundles away, and run an update with the configuration file that refers "
+               "to the files",
                context->state_dir);
     return MEMORIES_FAILED;
 }
@@ -245,7 +250,9 @@ static int read_archive(memories_context *context, const struct log_file *file, 
     int failed = FIRST_FAILURE(backup_file_open(&archive, file->path, "a bundle of the shared state", error),
                                backup_bundles_read(&archive, file->name, intake, &context->cancel, &manifest, error));
     return failed == MEMORIES_NOT_FOUND
-               ? error_set(error, MEMORIES_FAILED, "the shared state contains a different bundle instead of %.12s",
+               ? error_set(error, MEMORIES_FAILED,
+                           "the shared state contains a different bundle of application files instead of "
+                           "%.12s",
                            file->name)
                : failed;
 }

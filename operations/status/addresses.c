@@ -298,8 +298,8 @@ static int tell_if_served(json_object *checks, json_object *status)
 {
     if (json_find(checks, "result", "failed") || json_find(checks, "result", "unchecked") || !json_count(checks))
         return 0;
-    return verdict_warn(status, "the site's ports respond to visitors, so possibly only the login from this machine "
-                                "is failing");
+    return verdict_warn(status, "the site's ports respond to visitors, so the site may be working, and possibly only "
+                                "the login from this machine is failing");
 }
 
 int addresses_report(struct session *session, json_object *resources, struct site_probe *begun, json_object *status,

@@ -156,7 +156,8 @@ int outside_changes_undo(struct session *session, json_object *changes, memories
     json_each(changes, change) {
         const char *key = json_get_string(change, "key"), *text = json_get_string(change, "text");
         if (!json_get_bool(change, "repairable", false)) {
-            session_printf(session, MEMORIES_EVENT_WARNING, "drift", "not repaired: %s: %s", key, text);
+            session_printf(session, MEMORIES_EVENT_WARNING, "drift",
+                           "a change made outside of memories is not repaired: %s: %s", key, text);
             continue;
         }
 

@@ -33,7 +33,8 @@ static int refuse_unfit(const struct backup_file *file, struct transfer_side to,
     if (is_possible) {
         error_cause(error, "the backup is a point in time in an archive, which only a %s deployment can restore",
                     from.topology);
-        error_hint(error, "restore it with its original topology, and use a backup of that deployment");
+        error_hint(error, "restore the archive with its original topology, create a backup of the restored "
+                          "deployment, and use that backup");
     } else {
         error_cause(error, "only the notes of a Memories Server, or the files of a workload, can be transferred to "
                            "another topology");

@@ -158,7 +158,8 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
             continue;
 
         error_set(error, MEMORIES_CONFLICT,
-                  "data that was written since the check can't be transferred to the new deployment");
+                  "data that was written since the check at the start of the migration can't be transferred to the "
+                  "new deployment");
         error_cause(error, "the new deployment would lack %s", json_object_get_string(text));
         error_hint(error, "add a location for that data to the configuration, or run the command again, which lists "
                           "the data first");

@@ -70,7 +70,9 @@ static int add_variables(json_object *all, json_object *variables, const char *n
 {
     if (!json_first_entry(variables))
         return refuse(MEMORIES_INVALID, name, "it provides no environment variables for clients",
-                      "connect to the addresses that `memories status` prints; on local, with network.join", error);
+                      "connect to the addresses that `memories status` prints; on the provider local, also set "
+                      "network.join",
+                      error);
     json_each_member(variables, variable, value) {
         if (value && json_get(all, variable))
             return error_with_hint(error, MEMORIES_INVALID,

@@ -213,7 +213,9 @@ static int refuse_unable(const struct session *session, memories_error **error)
         return restore_check_provider(session->provider, error);
     if (session->topology->ops.topology.backup)
         return 0;
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "back up the programs' data with their own tools",
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "back up the programs' data with their own tools, such as a database's dump "
+                           "command",
                            "topology %s does not support backups", session->topology->name);
 }
 

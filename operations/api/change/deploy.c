@@ -138,7 +138,10 @@ static char *make_free_id(memories_context *context, const memories_config *conf
             return STEAL(id);
     }
     if (store)
-        error_set(error, MEMORIES_CONFLICT, "%d deployments were already created within this second", SAME_SECOND_MAX);
+        error_set(error, MEMORIES_CONFLICT,
+                  "can't generate a deployment id: %d deployments were already created within this "
+                  "second",
+                  SAME_SECOND_MAX);
     return NULL;
 }
 

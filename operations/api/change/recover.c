@@ -106,7 +106,7 @@ static int require_found(const struct recovery *recovery, json_object *answer)
         return 0;
     return error_with_hint(recovery->error, MEMORIES_UNSUPPORTED, "restore memories' state directory from a backup",
                            "provider %s can find the resources of %s, but can't determine which settings it chose "
-                           "for them",
+                           "for them when it created them",
                            session->provider->name, session->id);
 }
 
@@ -452,9 +452,9 @@ static void warn_of_previous_secrets(struct session *session)
 {
     if (register_complete_since_ms(session->record))
         session_say(session, MEMORIES_EVENT_WARNING, "note",
-                    "previous values of secrets can't be recovered, so older log lines may show them; files with "
-                    "those values are excluded only if this state directory still has their fingerprints and the "
-                    "fingerprint key");
+                    "previous values of secrets can't be recovered, so older log lines may show them; files that "
+                    "contain those values are excluded from uploads to the nodes only if this state directory still "
+                    "has the values' fingerprints and the fingerprint key");
 }
 
 /* ---- The record ---- */

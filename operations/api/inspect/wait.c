@@ -52,7 +52,10 @@ static memories_deployment *gone(memories_context *context, const char *id_or_na
         return NULL;
     }
     if (store_is_shared(store) && !json_find(trail, "event", "deleted")) {
-        error_set(error, MEMORIES_NOT_FOUND, "%s was removed from the shared state, and may still exist", id);
+        error_set(error, MEMORIES_NOT_FOUND,
+                  "%s was removed from the shared state, and may still exist in another machine's "
+                  "state directory",
+                  id);
         error_hint(error, "see who removed it with: memories events %s", id);
         return NULL;
     }

@@ -306,7 +306,8 @@ static int reset(struct state *state, memories_error **error)
         return error_with_hint(error, MEMORIES_NOT_FOUND,
                                "restore the shared state from this machine's cache with `memories state push "
                                "--from-cache`",
-                               "%s has no shared state to accept", place_address(state->place));
+                               "%s has no shared state to accept in place of this machine's cache",
+                               place_address(state->place));
     if (problem)
         return error_move(error, STEAL(problem));
     return cache_set_aside(state, NULL, error) ? MEMORIES_FAILED : state_save(state, error);

@@ -257,8 +257,8 @@ static int pull_cache(struct move *move, memories_error **error)
         store_audit_add(move->context->store, move->id, "from cache", NULL, error))
         return MEMORIES_FAILED;
     state_warn(move->state, move->id,
-               "%s was not updated: if it becomes available again, other machines can still "
-               "work on %s there",
+               "the shared state at %s was not updated: if it becomes available again, other machines can still work "
+               "on %s there",
                place_address(move->state->place), move->id);
     return cache_set_aside(move->state, &replica->log, error);
 }

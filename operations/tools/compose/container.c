@@ -33,7 +33,7 @@ void container_note_no_image(struct import_service *service)
 {
     struct import *import = service->import;
     container_set_placeholder(service);
-    import_note(import, import_format(import, "%s.image", service->key), "set the image in the configuration",
+    import_note(import, import_format(import, "%s.image", service->key), "set the image in the generated configuration",
                 "the service has no image, or the image name is invalid");
 }
 
@@ -59,7 +59,7 @@ static void carry_command(struct import_service *service)
         service->entrypoint_words = json_count(entrypoint);
     } else if (entrypoint || command) {
         import_note(import, import_format(import, "%s.%s", service->key, entrypoint ? "entrypoint" : "command"),
-                    "write the program with its arguments as command",
+                    "write the program with its arguments under the key `command`",
                     "an empty entrypoint is not supported, so the image's entrypoint is used");
     }
 }

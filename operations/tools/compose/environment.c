@@ -70,7 +70,7 @@ void environment_take(struct import *import, json_object *mapping, const char *k
             import_note_wrong(import, import_format(import, "%s.%s.%s", key, member, name), "a text");
         else
             import_note(import, import_format(import, "%s.%s.%s", key, member, name),
-                        "if the service needs the variable, add it under environment",
+                        "if the service needs the variable, add it under the key `environment`",
                         "the variable has no value, and is not imported");
     }
 

@@ -45,7 +45,7 @@ static void note_overrides(struct import *import)
         dot ? import_format(import, "%.*s.override%s", (int)(dot - import->file), import->file, dot) : "";
     if (!access(import_locate(import, path), F_OK))
         import_note(import, path, "merge both files with `docker compose config`, and import its output",
-                    "this file is not read");
+                    "this file is not read by the import, although Compose would merge it into the main file");
 }
 
 /* The services have taken what they need of the definitions of volumes, configs and secrets. */

@@ -40,7 +40,7 @@ void import_note_wrong(struct import *import, const char *key, const char *expec
 bool import_spend(struct import *import, const char *key, size_t bytes)
 {
     if (bytes > import->bytes_left)
-        import_fail(import, key, "put long texts into files",
+        import_fail(import, key, "move long texts out of the Compose file, into separate files",
                     "variables, their files and `extends` add more than %u bytes of text", CONFIG_TEXT_BYTES_MAX);
     else
         import->bytes_left -= bytes;

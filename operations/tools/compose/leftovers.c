@@ -10,7 +10,7 @@ static const struct advice common_advices[] = {
     { "container_name hostname domainname links external_links", "a service can only be reached by its service name",
       "use the service name in the other services" },
     { "labels label_file annotations", "custom labels on services and containers are not supported",
-      "if a program such as a proxy reads the labels, configure that program with a file under files" },
+      "if a program such as a proxy reads the labels, configure that program with a file under the key `files`" },
     { "volumes_from", "mounting the volumes of another service is not supported",
       "name the same volumes in both services" },
     { "extends include", "other Compose files are not read",

@@ -158,7 +158,9 @@ static void carry_directory(const struct mount *mount, const char *written, cons
         (!stat(import_locate(import, source), &status) &&
          !list_files(import, import_locate(import, source), "", files, &room)) ||
         !written[strspn(written, "./")]) {
-        import_note(import, mount->key, "put programs into the image, data into a volume, and settings under files",
+        import_note(import, mount->key,
+                    "put programs into the image, data into a volume, and configuration files under "
+                    "the key `files`",
                     "not imported: the nodes don't have the directory %s", source);
     } else if (!json_count(files) && is_read_only) {
         import_note(import, mount->key, "create the file and import again", "not imported: %s is missing or empty",
@@ -181,7 +183,7 @@ static void carry_bind(const struct mount *mount, const char *source, const char
     struct import *import = mount->service->import;
     struct stat status;
     if (*source == '/' || *source == '~')
-        import_note(import, mount->key, "use a volume for data, and an entry under files for settings",
+        import_note(import, mount->key, "use a volume for data, and an entry under the key `files` for settings",
                     "not imported: containers can't mount paths of their node, such as %s", source);
     else if (!stat(import_locate(import, import_path(import, source)), &status) && !S_ISDIR(status.st_mode))
         add_source(mount, import_path(import, source), target);
@@ -252,7 +254,7 @@ static json_object *add_config(const struct mount *mount, json_object *definitio
         passwords_remember(import, variable, content);
     if (content)
         return fits(mount, "it", (long long)strlen(content)) ? add_file(mount, target, "content", content) : NULL;
-    import_note(import, mount->key, "add the file under files, with content or source",
+    import_note(import, mount->key, "add the file under the key `files`, with `content` or `source`",
                 "not imported: the file's content is not available to the import");
     return NULL;
 }

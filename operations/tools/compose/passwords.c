@@ -57,7 +57,8 @@ void passwords_remember(struct import *import, const char *name, const char *val
     if (!passwords_is_name(name) || !is_value(value) || json_get(import->passwords, value))
         return;
     if (json_object_object_length(import->passwords) >= PASSWORDS_MAX)
-        import_fail(import, "", "split the file", "there are more than %d passwords", PASSWORDS_MAX);
+        import_fail(import, "", "split the Compose file into smaller files", "there are more than %d passwords",
+                    PASSWORDS_MAX);
     else
         import_check(import, json_set_string(import->passwords, value, name));
 }
@@ -151,7 +152,8 @@ static const char *refer(struct import *import, const struct secret *secret)
     if (known)
         return known;
     if (json_count(import->secrets) >= PASSWORDS_MAX)
-        import_fail(import, "", "split the file", "there are more than %d passwords", PASSWORDS_MAX);
+        import_fail(import, "", "split the Compose file into smaller files", "there are more than %d passwords",
+                    PASSWORDS_MAX);
     const char *label = import_label(import, secret->name, "password"), *name = label;
     for (unsigned number = 2; !import->error && json_find(import->secrets, "name", name); number++)
         name = import_format(import, "%s-%u", label, number);

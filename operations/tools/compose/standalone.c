@@ -15,21 +15,24 @@ static const struct advice advices[] = {
     { "networks", "all services can reach each other, but only by their service names",
       "use the service names instead of aliases and addresses" },
     { "network_mode", "each container has its own network",
-      "reach other services by their names and the node as host.containers.internal, and list ports under publish" },
+      "reach other services by their names and the node as host.containers.internal, and list ports under the key "
+      "`publish`" },
     { "extra_hosts dns dns_search dns_opt", "containers use their node's name resolution",
-      "write the address into the service's settings; the node is host.containers.internal" },
+      "write the host's IP address into the service's settings, instead of a custom host name; the node is "
+      "host.containers.internal" },
     { "replicas scale mode placement constraints preferences endpoint_mode",
       "each service has one instance, on the single node",
       "copy the service under another name, or import the file for the topology swarmed" },
     { "restart restart_policy",
       "a service is only restarted when it exits, and restart limits and delays can't be "
       "configured",
-      "set restart to always, on-failure or never" },
+      "set the key `restart` to always, on-failure or never" },
     { "logging", "memories keeps the output of each service", "read the output with memories logs" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add use_api_socket",
       "containers have podman's default privileges, and no access to their node's devices or namespaces",
-      "if the program needs more privileges, install it under packages, and run it as a service without an image" },
+      "if the program needs more privileges, install it under the key `packages`, and run it as a service without an "
+      "image" },
     { "cpus memory mem_limit mem_reservation ulimits shm_size pids pids_limit memswap_limit mem_swappiness cpu_shares "
       "cpuset oom_score_adj",
       "resource limits and reservations per container are not supported",
@@ -39,13 +42,13 @@ static const struct advice advices[] = {
       "stops",
       "check whether the service's user may write to that path" },
     { "init", "the image's entry point is the container's first process",
-      "if the program needs an init process, start entrypoint with an init program from the image" },
+      "if the program needs an init process, start `entrypoint` with an init program from the image" },
     { "update_config rollback_config", "a failed update is rolled back",
       "set how long a new version is monitored with update.watch_s" },
     { "platform pull_policy", "the node pulls the image for its own architecture, and pins its digest",
       "memories update --rebuild fetches a newer image" },
     { "pre_start post_start pre_stop", "lifecycle hooks are not supported",
-      "set release to a command that runs for each new version, or put the command into entrypoint" },
+      "set the key `release` to a command that runs for each new version, or put the command into `entrypoint`" },
     { 0 },
 };
 
@@ -139,7 +142,8 @@ static void finish(struct import *import, struct import_service *services, size_
     struct import_workload workload = { import, services, count, json_set_new_object(config, "workload") };
     import_check(import, !workload.to);
     if (!count)
-        import_fail(import, "services", "name a profile in COMPOSE_PROFILES", "no service is enabled");
+        import_fail(import, "services", "name a profile in COMPOSE_PROFILES, to enable the services that belong to it",
+                    "no service is enabled");
     if (import->error)
         return;
 

@@ -5,8 +5,9 @@
 #include "operations/tools/compose/standalone.h"
 
 #define STAGE_LENGTH_MAX 100
-#define BUILD_IT_YOURSELF \
-    "build the image; then push it and name it as image, or `docker save` it and name the file as image_archive"
+#define BUILD_IT_YOURSELF                                                                                            \
+    "build the image; then push it and set `image` to its name, or `docker save` it and set `image_archive` to the " \
+    "file"
 
 /* ---- Reading ---- */
 

@@ -47,8 +47,8 @@ bool standalone_add_port(struct import_service *service, const struct import_por
 
     if (!port->is_local && is_among(port->target, STORE_PORTS))
         import_note(import, port->key,
-                    "other services don't need the port to be published: remove it from publish, or prefix it with "
-                    "127.0.0.1:",
+                    "other services don't need the port to be published: remove it from the key `publish`, or prefix "
+                    "it with 127.0.0.1:",
                     "the port of a database or cache is publicly accessible");
 
     json_object *entry = import_append(import, service->to, "ports");
@@ -139,8 +139,7 @@ static bool take_name(struct import_workload *workload, struct import_service *s
 
     import_check(import, json_set_string(service->to, "name", WEB_SERVICE));
     import_note(import, service->key,
-                "if the service does not speak HTTP, restore its name, and list its port under "
-                "publish",
+                "if the service does not speak HTTP, restore its name, and list its port under the key `publish`",
                 "the service is renamed to " WEB_SERVICE
                 ", so that it gets the node's port, a domain and the health check");
     return true;

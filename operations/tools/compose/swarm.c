@@ -9,9 +9,9 @@ static const struct advice advices[] = {
     { "restart restart_policy", "a task that exits is always restarted",
       "remove a service that should run only once, and run its command with memories exec" },
     { "networks network_mode", "all services share one network, and can only be reached by their service names",
-      "use the service names, and list the ports that outside clients need under ports" },
+      "use the service names, and list the ports that outside clients need under the key `ports`" },
     { "extra_hosts dns dns_search dns_opt", "containers use their node's name resolution",
-      "write the address into the service's settings" },
+      "write the host's IP address into the service's settings, instead of a custom host name" },
     { "logging", "each container keeps 30 MB of its output", "read the output with memories logs" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add",
@@ -56,9 +56,9 @@ static void carry_image(struct import_service *service)
 
     if (build)
         import_note(import, import_format(import, "%s.build", service->key),
-                    "build the image; then push it and name it as image, or `docker save` it and name the file as "
-                    "image_archive",
-                    "memories builds no images");
+                    "build the image; then push it and set `image` to its name, or `docker save` it and set "
+                    "`image_archive` to the file",
+                    "memories builds no images for the topology swarmed");
 }
 
 static bool add_port(struct import_service *service, const struct import_port *port)

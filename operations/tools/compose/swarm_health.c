@@ -56,7 +56,7 @@ void swarm_carry_health(struct import_service *service)
     const char *key = import_format(import, "%s.healthcheck", service->key);
     json_object *command = health_command(import, import_take(import, check, "test"));
     if (compose_is_true(import_take_text(import, check, "disable")) || !command) {
-        import_note(import, key, "write a health check command under health",
+        import_note(import, key, "write a health check command under the key `health`",
                     "the image's own health check, if any, can't be changed or disabled");
         return;
     }

@@ -35,14 +35,18 @@ static const char *take_parts(struct fault_request *request, char *parts)
     request->code = code_of(name);
     request->after = parts;
     if (!slot || slot->shape == INVOCATION_CLOSE)
-        return "the second part is not a slot that can fail: create, read, plan, … (memories/plugin.h)";
+        return "the second part is not a slot that can fail; a slot is a plugin callback, such as create, read or "
+               "plan (memories/plugin.h)";
     if (*number < '0' || *number > '9' || *end || !request->number)
         return "the third part is not a positive number";
     if (!request->code)
         return "the last part is not an error: failed, denied, transient, … (memories/plugin.h)";
     if (parts && strcmp(parts, "after"))
         return "only \":after\" may follow the error";
-    return parts && slot->shape != INVOCATION_BATCH ? "\":after\" is only valid for slots that receive batches" : NULL;
+    return parts && slot->shape != INVOCATION_BATCH
+               ? "\":after\" is only valid for slots that receive batches (plugin callbacks that "
+                 "handle several operations at once)"
+               : NULL;
 }
 
 struct fault_request *fault_parse(const char *text, memories_error **error)

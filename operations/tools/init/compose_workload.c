@@ -233,7 +233,8 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
 
     if (rules_match(project, image, "{tool_image}")) {
         json_each_string(references, key) {
-            project_ask(project, compose->file, "%s pointed to %s; set the variable to a real server", key, name);
+            project_ask(project, compose->file, "the variable %s pointed to %s; set the variable to a real server", key,
+                        name);
             json_object_object_del(carrier->variables, key);
         }
     }
@@ -263,8 +264,10 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
         if (json_equal(value, json_get(shared, key)) || !*text)
             continue;
         if (variables_sounds_secret(project, key) || strchr(text, '@'))
-            project_ask(project, carrier->compose->file, "%s has its own %s; add the setting to that service", name,
-                        key);
+            project_ask(project, carrier->compose->file,
+                        "the Compose service %s has its own value for the variable %s; add the variable "
+                        "to that service",
+                        name, key);
         else
             project->no_memory |=
                 json_set_string(json_ensure_object(to, "environment"), key, project_escape(project, text)) != 0;
@@ -281,7 +284,8 @@ static void carry_arguments(const struct carrier *carrier, json_object *service)
         if (!*text || variables_sounds_secret(project, name))
             continue;
         if (rules_match(project, text, "{placeholder}"))
-            project_ask(project, carrier->compose->file, "%s in `build.environment` has an example value", name);
+            project_ask(project, carrier->compose->file,
+                        "%s in `build.environment` has an example value; replace it with the real value", name);
 
         const char *dockerfile = project->declared->dockerfile.file;
         if (json_get_string(project->workload, "build"))

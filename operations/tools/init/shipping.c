@@ -96,7 +96,9 @@ static const char *add_copied(struct project *project, const char *lines, bool i
         if (!ignored)
             continue;
         if (is_theirs) {
-            project_ask(project, dockerfile->file, "the image copies %s; add !/%s to " IGNORE_FILE, path, ignored);
+            project_ask(project, dockerfile->file,
+                        "the image copies %s, which is excluded from the shipped files; add !/%s to " IGNORE_FILE, path,
+                        ignored);
             continue;
         }
 

@@ -82,7 +82,7 @@ int trial_target_open(struct trial_target *target, memories_context *context, co
     if (!config || check_given(config, error))
         return MEMORIES_INVALID;
     if (!config->provider)
-        return error_with_hint(error, MEMORIES_INVALID, "name the provider to test", "the provider is not known");
+        return error_with_hint(error, MEMORIES_INVALID, "name the provider to test", "no provider is specified");
     target->provider = context_provider(context, config->provider, config->config, error);
     if (!target->provider)
         return MEMORIES_FAILED;
