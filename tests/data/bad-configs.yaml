@@ -63,7 +63,7 @@ cases:
       colour: red
     expect:
       - 'x.yaml:1: config.colour: `colour` is not a known key'
-      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `protect`, `update`, `defaults`, `login_key`, `environment_name`, `rebuilt_at`, `isolate`, `uses`, `postgres`, `server`, `registries`, `workload`, `isolation`'
+      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `protect`, `update`, `defaults`, `login_key`, `environment_name`, `rebuilt_at`, `maintenance_page`, `isolate`, `uses`, `postgres`, `server`, `registries`, `workload`, `isolation`'
   - name: 'key: a topology''s key under another topology'
     topology: standalone
     text: |
@@ -71,14 +71,14 @@ cases:
         algorithm: raft
     expect:
       - 'x.yaml:1: config.consensus: `consensus` is not a known key'
-      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `protect`, `update`, `defaults`, `login_key`, `environment_name`, `rebuilt_at`, `isolate`, `uses`, `postgres`, `server`, `registries`, `workload`, `isolation`'
+      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `protect`, `update`, `defaults`, `login_key`, `environment_name`, `rebuilt_at`, `maintenance_page`, `isolate`, `uses`, `postgres`, `server`, `registries`, `workload`, `isolation`'
   - name: 'key: in the wrong place'
     topology: standalone
     text: |
       cidr: 10.0.0.0/16
     expect:
       - 'x.yaml:1: config.cidr: `cidr` is not a known key'
-      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `protect`, `update`, `defaults`, `login_key`, `environment_name`, `rebuilt_at`, `isolate`, `uses`, `postgres`, `server`, `registries`, `workload`, `isolation`'
+      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `protect`, `update`, `defaults`, `login_key`, `environment_name`, `rebuilt_at`, `maintenance_page`, `isolate`, `uses`, `postgres`, `server`, `registries`, `workload`, `isolation`'
   - name: 'key: under a scalar''s name'
     topology: standalone
     text: |
