@@ -33,8 +33,8 @@ wrong() {
 wrong "or ID --at TIME" restore one
 wrong "is a whole day" restore one --at 2026-02-25
 wrong "--at needs --from" deploy one.yaml --at 1h
-wrong "this is neither" restore one keys --at 1h
-wrong "this is neither" restore one 's3://bucket/one.backup?region=x.y' --at 1h
+wrong "--at needs an archive or a folder of backups" restore one keys --at 1h
+wrong "--at needs an archive or a folder of backups" restore one 's3://bucket/one.backup?region=x.y' --at 1h
 wrong "takes only archive-keys" restore one --at 1h --secret other=keys
 
 echo "each way to give the passphrase"

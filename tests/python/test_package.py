@@ -516,7 +516,8 @@ except MemoriesError as error:
 
     def test_a_secret_that_is_refused_is_not_shown(self):
         deployment = self.deployed({"fake_content": "secret:pw"})
-        for value, cause in (("hunter2\0", "has NUL"), (b"hunter2\xe9", "is not UTF-8"), ("hunter2\udce9", "is not")):
+        causes = ("hunter2\0", "contains NUL"), (b"hunter2\xe9", "is not UTF-8"), ("hunter2\udce9", "is not")
+        for value, cause in causes:
             with self.assertRaisesRegex(Invalid, f"the secret pw {cause}") as caught:
                 deployment.update(secrets={"pw": value})
             self.assertNotIn("hunter2", str(caught.exception))

@@ -44,7 +44,7 @@ cd "$test_dir" || fail "no directory"
 expect 2 agent --install --uninstall
 failing show
 expect 1 agent --install
-contains "$err" "this user's systemd does not answer: No show today."
+contains "$err" "this user's systemd does not respond: No show today."
 contains "$err" "have your service manager run: memories agent"
 expect 1 env PATH="$test_dir/nothing" $as_user "$libexec/memories-agent" --install
 contains "$err" "can't run systemctl: No such file or directory"

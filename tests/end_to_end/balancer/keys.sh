@@ -66,7 +66,7 @@ refused '{ports: [{port: 8080, certificate: site.pem}]}' 'config.network.load_ba
 with true "trusted_proxies: [203.0.113.7, 10.0.0.0/8, '::1', '2001:db8::/32', 'fc00::/7'], request_log: off"
 equal "$(planned 'len(b["trusted_proxies"]), b["request_log"]')" "(5, 'off')"
 for block in 0.0.0.0/0 128.0.0.0/1 ::/0 2000::/3 ::ffff:0:0/96; do
-    refused "true, trusted_proxies: ['$block']" "can forge any visitor's address"
+    refused "true, trusted_proxies: ['$block']" "can forge a visitor's address"
 done
 refused 'true, trusted_proxies: [203.0.113.7/24]' 203.0.113.0/24
 refused 'true, trusted_proxies: [cloudflare]' 'config.network.trusted_proxies[0]'

@@ -66,7 +66,7 @@ done
 # Faults that are not: the words say who wanted it, and nothing is left.
 expect 1 memories deploy "$two" --name fault --fault provider-fake:create:2:denied
 contains "$err" 'create number 2 of provider fake was made to fail (denied)'
-contains "$err" 'the fault provider-fake:create:2:denied was asked for'
+contains "$err" 'the fault provider-fake:create:2:denied was requested'
 expect 4 memories show fault
 expect 1 memories deploy "$two" --fault fake:describe:1:failed
 contains "$err" 'its description is invalid'

@@ -26,7 +26,7 @@ send_log() {
 on_progress() {
     case $1 in
     *"waiting for the node's logs"*) send_log listening ;;
-    *"has reached its mirror"*)
+    *"has reached its package mirror"*)
         [ -z "${cloud_machine_root:-}" ] || wait_until 300 has_reached_mirror
         send_log 'the mirror was reached'
         ;;

@@ -73,7 +73,7 @@ contains "$err" "no token that clients can use"
 with_gateway 3 '{tokens: [{name: twice}, {name: twice}]}'
 contains "$err" "has the same name"
 with_gateway 3 '{tokens: [{name: Ann}]}'
-contains "$err" "small letters, digits and hyphens"
+contains "$err" "lowercase letters, digits and hyphens"
 with_gateway 3 '{certificate: site.pem}'
 contains "$err" "--secret NAME=FILE"
 

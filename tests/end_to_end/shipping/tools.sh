@@ -25,13 +25,13 @@ echo "without the key the node's own runs, with a warning"
 echo 99 >app/.nvmrc
 configure "build: node" "$worker"
 expect 0 memories deploy a.yaml
-contains "$err" ".nvmrc asks for node 99, but the build uses the node's"
+contains "$err" ".nvmrc requires node 99, but the build uses the node's"
 
 echo "a version that can't be had is refused"
 build="language: node, tools: project, secrets: {TOKEN: 'secret:token'}"
 configure "build: {$build}" "$worker" "environment: {VITE_TITLE: one, PRIVATE: x}"
 expect 1 memories update a a.yaml --secret token=token
-contains "$err" ".nvmrc asks for node 99, which conda-forge does not have"
+contains "$err" ".nvmrc requires node 99, which conda-forge does not have"
 echo nightly >app/.nvmrc
 expect 1 memories update a a.yaml --secret token=token
 contains "$err" "'nightly' in .nvmrc is not a version of node"

@@ -15,7 +15,7 @@ wait_until 30 grep -q Serving "$test_dir/other.log"
 set_records a shop.test
 set_records aaaa shop.test ::1
 start_gateway 1
-await_problem 1 aaaa "answers with HTTP 404"
+await_problem 1 aaaa "responds with HTTP 404"
 
 echo "the next check comes before the minute that a healthy site waits"
 kill $other

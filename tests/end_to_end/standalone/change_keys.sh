@@ -9,6 +9,7 @@ tested=$({
     sed -n 's/^\([a-z0-9_]*\)[.=].*/\1/p' "$here/change_keys.txt"
     sed -n 's/^changes \([a-z_]*\) .*/\1/p' "$here/registry.sh"
 } | sort -u)
-known=$(jq -r '."$defs".memories_workload.properties | keys - ["replicas"] | .[]' \
+# The core turns `secrets` into `environment`.
+known=$(jq -r '."$defs".memories_workload.properties | keys - ["replicas", "secrets"] | .[]' \
     "$srcdir/operations/schemas/config.json" | sort)
 equal "$tested" "$known"

@@ -307,7 +307,8 @@ static bool is_tested(const char *key)
     return false;
 }
 
-/* A key that is added for a standalone must not be ignored by a swarm. */
+/* A key that is added for a standalone must not be ignored by a swarm. No topology sees `secrets`, which the core turns
+ * into `environment`. */
 START_TEST(the_tables_have_each_key_of_the_schema)
 {
     static const char *const definitions[] = { "memories_workload", "memories_workload_service" };
@@ -315,7 +316,7 @@ START_TEST(the_tables_have_each_key_of_the_schema)
     json_object *keys = json_get(json_get(json_get(schema, "$defs"), definitions[_i]), "properties");
     ck_assert_ptr_nonnull(keys);
     json_each_member(keys, key, value)
-        ck_assert_msg(is_tested(key), "neither table has the key %s", key);
+        ck_assert_msg(is_tested(key) || !strcmp(key, "secrets"), "neither table has the key %s", key);
 }
 END_TEST
 
