@@ -169,7 +169,7 @@ static void add_sites(const struct family *family, struct buffer *text, json_obj
 
 static const struct family families[] = {
     { "memories_deployment_info", "Always 1; the labels give the topology and the provider.", .add = add_info },
-    { "memories_deployment_status", "Always 1; a label gives the status.", .add = add_status },
+    { "memories_deployment_status", "Always 1; a label gives the status of the deployment.", .add = add_status },
     { "memories_deployment_up",
       "1 if the deployment was healthy at the agent's last check, else 0; only for deployments that should be running.",
       .add = add_up },
@@ -185,8 +185,8 @@ static const struct family families[] = {
     { "memories_deployment_attempts", "Number of unsuccessful attempts by the agent at a task such as healing.",
       .add = add_attempts },
     { "memories_node_healthy", "1 if the node is healthy, else 0.", add_each, "/seen/members", "healthy" },
-    { "memories_node_disk_free_bytes", "Space that services can still use on a file system.", add_each, "/seen/space",
-      "free_bytes" },
+    { "memories_node_disk_free_bytes", "Disk space that services can still use on a file system.", add_each,
+      "/seen/space", "free_bytes" },
     { "memories_node_disk_used_percent",
       "Percentage of the bytes or inodes of a file system that are in use, whichever "
       "is higher.",
@@ -194,8 +194,8 @@ static const struct family families[] = {
     { "memories_service_replicas", "Desired number of tasks of the service.", add_each, "/seen/services", "replicas" },
     { "memories_service_running_replicas", "Number of running tasks of the service.", add_each, "/seen/services",
       "running" },
-    { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate expires.",
-      .add = add_expiry },
+    { "memories_certificates_expiry_timestamp_seconds",
+      "Time at which the first of the deployment's certificates expires.", .add = add_expiry },
     { "memories_site_certificate_healthy", "1 if the site has a valid certificate and no renewal fails, else 0.",
       .add = add_sites },
     { "memories_site_certificate_expiry_timestamp_seconds", "Time at which the site's certificate expires.", add_sites,
@@ -222,10 +222,11 @@ static void add_gauge(struct buffer *text, const char *name, const char *help, i
 
 void metrics_write(struct buffer *text, json_object *entries, json_object *incidents)
 {
-    add_heading(text, "memories_agent_info", "Always 1; a label gives the version.");
+    add_heading(text, "memories_agent_info", "Always 1; a label gives the version of the agent.");
     buffer_printf(text, "memories_agent_info{version=\"%s\"} 1\n", memories_version());
-    add_gauge(text, "memories_agent_deployments", "Deployments in the state directory.", (int64_t)json_count(entries));
-    add_gauge(text, "memories_agent_incidents", "Open incidents that are not about one deployment.",
+    add_gauge(text, "memories_agent_deployments", "Number of deployments in the state directory.",
+              (int64_t)json_count(entries));
+    add_gauge(text, "memories_agent_incidents", "Number of open incidents that are not about one deployment.",
               count_incidents(incidents, NULL));
     add_gauge(text, "memories_agent_log_followers", "Number of open status pages for which logs are being followed.",
               (int64_t)contexts_count_lent(CONTEXT_FOR_LOGS));

@@ -119,9 +119,9 @@ static enum load_failure check_slots(const char *path, const struct plugin *plug
     AUTO_FREE char *names = buffer_take(&missing);
     if (names && !*names)
         return LOAD_OK;
-    return refuse(LOAD_MISSING_SLOT, path, "the plugin's author must add what plugin.h marks as required (R)", error,
-                  "it lacks operations that every %s must have: %s", plugin_kind_name(plugin->kind),
-                  names ? names : "");
+    return refuse(
+        LOAD_MISSING_SLOT, path, "the plugin's author must add the callbacks that plugin.h marks as required (R)",
+        error, "it lacks operations that every %s must have: %s", plugin_kind_name(plugin->kind), names ? names : "");
 }
 
 enum load_failure descriptor_take(const struct memories_plugin_descriptor *descriptor,

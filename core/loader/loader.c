@@ -86,7 +86,8 @@ enum load_failure loader_check_path(const char *path, struct stat *info, memorie
                       cause ? cause : "");
     }
     if (!S_ISREG(info->st_mode))
-        return refuse(LOAD_NOT_A_PLUGIN, path, "remove it from the plugin directory", error, "it is not a regular file");
+        return refuse(LOAD_NOT_A_PLUGIN, path, "remove the file from the plugin directory", error,
+                      "it is not a regular file");
     return LOAD_OK;
 }
 

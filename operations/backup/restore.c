@@ -155,7 +155,7 @@ int restore_fail_undone(const struct session *session, json_object *cause, memor
     error_set(error, MEMORIES_FAILED, "the interrupted restore was rolled back; %s runs with its previous data",
               session->id);
     error_cause(error, "%s", json_object_get_string(cause));
-    error_hint(error, "fix the cause, and run again: memories restore %s FILE", session->id);
+    error_hint(error, "fix the cause of the failure, and run again: memories restore %s FILE", session->id);
     return MEMORIES_FAILED;
 }
 

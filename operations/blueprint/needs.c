@@ -87,7 +87,9 @@ int needs_check_undeclared_login(const struct plugin *topology, const struct plu
     if (json_get(topology->description, "needs") || has_feature(provider, "enter"))
         return 0;
 
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that implements the function `enter`",
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "use a provider that implements the function `enter`, which runs commands on "
+                           "nodes",
                            "topology %s needs to run commands on its nodes, which provider %s does not support",
                            topology->name, provider->name);
 }

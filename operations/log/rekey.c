@@ -38,7 +38,7 @@ static int require_key(const struct log *log, uint32_t key, struct place_limits 
     bool is_live = team_find(log->team, log->id, &row) && text_equals(row.mark, log->mark) && row.end == LOG_LIVE;
     if (!code && is_live && (read.oldest_key < key || of_files < key)) {
         code = error_set(error, MEMORIES_BUSY, "%s is still encrypted with a previous key", log->id);
-        error_hint(error, "run `memories state rekey` again");
+        error_hint(error, "run `memories state rekey` again to finish changing the key");
     }
     log_reads_clear(&read, 1);
     return code;

@@ -36,7 +36,7 @@ static int refuse_two_values(const memories_config *config, const char *name, me
     AUTO_ERROR memories_error *problem = NULL;
     error_set(&problem, MEMORIES_INVALID, "the variable %s is also set in workload.environment", name);
     error_where(&problem, LIST_PATH);
-    error_hint(&problem, "remove %s from one of the two keys", name);
+    error_hint(&problem, "remove %s from either workload.secrets or workload.environment", name);
     config_locate(config, problem);
     return error_move(error, STEAL(problem));
 }

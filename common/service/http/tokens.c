@@ -108,7 +108,8 @@ static int take_token(struct tokens *tokens, char **words, size_t count, struct 
             return problem_invalid(problem, NULL,
                                    "expected * or the name of a space: 1 to 63 letters, digits and . _ @ -");
         if (token.right == RIGHT_REPLICATE)
-            return problem_invalid(problem, NULL, "the access right replicate applies to all spaces: write *");
+            return problem_invalid(problem, NULL,
+                                   "the access right replicate applies to all spaces: write * as the token's space");
         snprintf(token.space, sizeof token.space, "%s", words[2]);
     }
     if (count == 4 && read_digest(words[3], &token, problem))

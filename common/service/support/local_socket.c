@@ -15,7 +15,7 @@ static int open_socket(const char *directory, const char *name, struct sockaddr_
     *address = (struct sockaddr_un){ .sun_family = AF_UNIX };
     if (snprintf(address->sun_path, sizeof address->sun_path, "%s/%s", directory, name) >=
         (int)sizeof address->sun_path)
-        return FAIL(problem, "%s/%s is too long for a socket", directory, name);
+        return FAIL(problem, "the path %s/%s is too long for a socket", directory, name);
     *fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     return *fd < 0 ? FAIL(problem, "can't open a socket: %m") : 0;
 }

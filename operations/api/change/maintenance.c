@@ -69,7 +69,7 @@ static json_object *make_page(const char *message, const char *path, memories_er
 {
     if (message && path) {
         error_with_hint(error, MEMORIES_INVALID, "use either --message TEXT or --page FILE",
-                        "a message can't be added to your own page");
+                        "a message can't be added to your own page, only to the built-in maintenance page");
         return NULL;
     }
 

@@ -104,7 +104,7 @@ static int report_rollback(struct session *session, json_object *undone, memorie
     error_set(error, MEMORIES_FAILED, "the interrupted update was rolled back; %s has its previous configuration",
               session->id);
     error_cause(error, "%s", failure);
-    error_hint(error, "fix the cause, and update again");
+    error_hint(error, "fix the cause of the failure, and update again");
     return MEMORIES_FAILED;
 }
 

@@ -91,7 +91,8 @@ static int refuse_others(struct session *session, memories_error **error)
     size_t named = json_count(record_nodes(session->record));
     error_set(error, MEMORIES_CONFLICT, "%s has %zu nodes, but its stored configuration lists %zu", session->id,
               named + more, named);
-    error_cause(error, "the unlisted nodes would get no certificates from the new certificate authority");
+    error_cause(error, "the nodes that the configuration does not list would get no certificates from the new "
+                       "certificate authority");
     /* Without any certificates no node can be released. */
     bool can_go = !session_refuse_lost_secrets(session, NULL);
     error_hint(error,

@@ -187,8 +187,8 @@ static int require_no_later_entry(struct replica *replica, memories_error **erro
               place_address(replica->state->place), replica->log.id);
     error_cause(error, "its damaged log goes up to entry %lld, and this machine's cache up to %lld", (long long)last,
                 (long long)seen);
-    error_hint(error, "run the same command on the machine that used it last; to delete those entries for good, add "
-                      "--allow-data-loss");
+    error_hint(error, "run the same command on the machine that used the deployment last; to delete the missing log "
+                      "entries permanently, add --allow-data-loss");
     return MEMORIES_CONFLICT;
 }
 

@@ -40,7 +40,7 @@ static void resolve(struct import *import, json_object *services, const char *na
     const char *key = import_format(import, "services.%s.extends", name);
     json_object *base = json_get_object(services, other);
     if (!base || depth > CHAIN_MAX) {
-        import_fail(import, key, "name another service of this file",
+        import_fail(import, key, "in `extends`, name another service of this file",
                     base ? "service %s extends itself, or too many other services" : "there is no service %s", other);
         return;
     }

@@ -33,7 +33,9 @@ void import_note(struct import *import, const char *key, const char *hint, const
 
 void import_note_wrong(struct import *import, const char *key, const char *expected)
 {
-    import_note(import, key, "correct the value and import again, or write it into the configuration",
+    import_note(import, key,
+                "correct the value in the Compose file and import again, or write the value into the "
+                "generated configuration",
                 "not imported: expected %s", expected);
 }
 

@@ -8,17 +8,17 @@
 
 static const struct advice common_advices[] = {
     { "container_name hostname domainname links external_links", "a service can only be reached by its service name",
-      "use the service name in the other services" },
+      "in the other services, refer to this service by its service name" },
     { "labels label_file annotations", "custom labels on services and containers are not supported",
       "if a program such as a proxy reads the labels, configure that program with a file under the key `files`" },
     { "volumes_from", "mounting the volumes of another service is not supported",
-      "name the same volumes in both services" },
+      "to share data, list the same named volumes in both services" },
     { "extends include", "other Compose files are not read",
       "merge the files with `docker compose config`, and import its output" },
     { "driver driver_opts external", "a volume is always a directory on its node, and is initially empty",
       "copy the volume's data in with memories exec" },
     { "tty stdin_open develop", "this key is only for interactive development",
-      "use memories exec and memories update" },
+      "use memories exec to run commands in the container, and memories update to deploy changes" },
     { 0 },
 };
 

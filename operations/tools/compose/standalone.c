@@ -13,7 +13,7 @@ static const struct advice advices[] = {
       "HTTP",
       "set health.path to a page of the service web, and allow time to start with health.start_period_s" },
     { "networks", "all services can reach each other, but only by their service names",
-      "use the service names instead of aliases and addresses" },
+      "use the service names instead of network aliases and fixed IP addresses" },
     { "network_mode", "each container has its own network",
       "reach other services by their names and the node as host.containers.internal, and list ports under the key "
       "`publish`" },
@@ -22,7 +22,7 @@ static const struct advice advices[] = {
       "host.containers.internal" },
     { "replicas scale mode placement constraints preferences endpoint_mode",
       "each service has one instance, on the single node",
-      "copy the service under another name, or import the file for the topology swarmed" },
+      "to run a second instance, copy the service under another name, or import the file for the topology swarmed" },
     { "restart restart_policy",
       "a service is only restarted when it exits, and restart limits and delays can't be "
       "configured",

@@ -27,9 +27,9 @@ static const struct advice advices[] = {
     { "mode endpoint_mode",
       "a service runs continuously, and its ports are published only on nodes that run one of "
       "its tasks",
-      "memories services prints the addresses of these nodes" },
+      "memories services prints the addresses of the nodes that run the service" },
     { "platform pull_policy", "a node pulls the image for its own architecture when a task starts",
-      "choose the machines under node_specs, and give each version its own tag" },
+      "choose the machines under the key `node_specs`, and give each version of the image its own tag" },
     { 0 },
 };
 

@@ -114,7 +114,7 @@ static int64_t place(struct import_service *service, int64_t replicas, const cha
     if (!json_get(service->to, "ports"))
         return replicas;
     if (replicas > room) {
-        import_note(import, key, "publish the port through a proxy in front of the service",
+        import_note(import, key, "to run more replicas, publish the port through a proxy in front of the service",
                     "the number of replicas is lowered to %lld: each task needs its own node for its port%s",
                     (long long)room, has_volumes ? ", and the volumes are on a single node" : "");
         replicas = room;

@@ -75,7 +75,7 @@ static void refuse(void *context, const char *name, enum notation_flaw flaw, str
                     "a ${ is not closed");
         break;
     case NOTATION_TOO_DEEP:
-        import_fail(expansion->import, expansion->key, "write the value literally",
+        import_fail(expansion->import, expansion->key, "write the value literally, without nested variables",
                     "variables are nested more than %d deep", NOTATION_NESTING_MAX);
         break;
     }

@@ -136,7 +136,8 @@ memories_config *trial_stage_config(const struct trial_target *target, const str
                                     json_object *described, bool is_changed, memories_error **error)
 {
     if (stage->needs_description && !described) {
-        error_set(error, MEMORIES_UNSUPPORTED, "the provider %s does not offer this stage", target->config->provider);
+        error_set(error, MEMORIES_UNSUPPORTED, "the provider %s does not offer this stage of the trial",
+                  target->config->provider);
         return NULL;
     }
     const struct stage_deployment *own = &stage->deployments[role];
