@@ -82,7 +82,7 @@ class PackageTest(unittest.TestCase):
         deployment = self.deployed(manager=ann)
         with self.assertRaisesRegex(MemoriesError, r"join_state\(ADDRESS\)"):
             deployment.push()
-        with self.assertRaisesRegex(Invalid, "one line"):
+        with self.assertRaisesRegex(Invalid, "a single line"):
             ann.init_state(place, "first words\n")
         ann.init_state(place, "first words")
         deployment.push()
@@ -420,7 +420,7 @@ except MemoriesError as error:
         with self.assertRaisesRegex(Unsupported, "has nothing to defragment"):
             deployment.defragment()
         self.assertEqual(deployment.get_actions()["actions"], {})
-        with self.assertRaisesRegex(Exception, r'has no action "switch"\s+list them with: get_actions'):
+        with self.assertRaisesRegex(Exception, r'has no action "switch"\s+list the actions with: get_actions'):
             deployment.run_action("switch", {"to": "node2"})
         metrics = deployment.get_metrics("cpu_utilization", period=60)
         self.assertEqual(list(metrics), ["cpu_utilization"])
