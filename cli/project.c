@@ -14,6 +14,7 @@
 #include "cli/report.h"
 #include "cli/terminal/when.h"
 #include "common/base/array.h"
+#include "common/base/fnv.h"
 #include "common/base/json.h"
 #include "common/product/own_files.h"
 #include "common/product/project.h"
@@ -193,11 +194,13 @@ static const char *environment_of(const struct program *program)
     return program_value(program, program_has(program, OPTION_ENV) ? OPTION_ENV : OPTION_PROJECT_ENV);
 }
 
-/* A file without a name has the name that `init` would have written. */
+/* The name includes a hash of the path, or another project in a directory with the same name would replace this one. */
 static int name_after_directory(memories_config *config, memories_error **error)
 {
-    AUTO_FREE char *directory = getcwd(NULL, 0);
-    return memories_config_set_name(config, project_default_name(directory ? directory : "/").text, error);
+    AUTO_FREE char *path = getcwd(NULL, 0);
+    const char *directory = path ? path : "/";
+    const char *name = SHORT_TEXT(64, "%s-%06x", project_default_name(directory).text, fnv1a_32(directory) & 0xffffff);
+    return memories_config_set_name(config, name, error);
 }
 
 /* The file's document. environment and name: as --env and --name, or NULL. New reference; NULL with *error, or without
@@ -264,7 +267,7 @@ static int choose_deployment(struct program *program, unsigned gaps, bool *exist
     return *exists || gaps & GAP_MAY_BE_NEW ? EXIT_OK : refuse_missing(program, file);
 }
 
-void project_advise_deploy(const struct program *program, const char *id)
+void project_advise_reading(const struct program *program, const char *id)
 {
     if (!project_exists())
         return;
@@ -275,10 +278,11 @@ void project_advise_deploy(const struct program *program, const char *id)
     if (!file || !json_says(stored, "name", json_get_string(file, "name")))
         return;
 
+    bool is_plan = program->command->run == run_plan;
     report_advice(program,
-                  "This update did not read " PROJECT_FILE " or ship your local changes. To do that, run: "
-                  "memories deploy%s%s",
-                  environment ? " --env " : "", environment ? environment : "");
+                  "This command did not read " PROJECT_FILE " or your local changes. To %s them, run: memories %s%s%s",
+                  is_plan ? "preview" : "ship", is_plan ? "plan" : "deploy", environment ? " --env " : "",
+                  environment ? environment : "");
 }
 
 /* ---- Commands that destroy data ---- */
@@ -308,7 +312,9 @@ static int guard_data(const struct program *program, unsigned gaps)
 
     if (!confirm_can_ask(program)) {
         const char *file = gaps & GAP_FILE ? " " PROJECT_FILE : "";
-        const char *hint = SHORT_TEXT(256, "name the deployment: memories %s %s%s ...", command, name, file);
+        const char *environment = gaps & GAP_FILE ? environment_of(program) : NULL;
+        const char *hint = SHORT_TEXT(256, "name the deployment: memories %s %s%s%s%s ...", command, name, file,
+                                      environment ? " --env " : "", environment ? environment : "");
         return report_problem(program, EXIT_USAGE, hint,
                               "this command can destroy data, so it needs the deployment's name or a confirmation on "
                               "a terminal");

@@ -19,7 +19,8 @@ bool project_serves(const struct command *command);
 int project_complete(struct program *program);
 void project_choice_clear(struct project_choice *choice);
 
-/* After an update without a file: names the command that ships the directory, if the file describes this deployment. */
-void project_advise_deploy(const struct program *program, const char *id);
+/* After `update` or `plan` without a file: names the command that reads the directory, if the file describes this
+ * deployment. */
+void project_advise_reading(const struct program *program, const char *id);
 
 #endif

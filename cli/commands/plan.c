@@ -6,6 +6,7 @@
 
 #include "cli/command.h"
 #include "cli/configuration.h"
+#include "cli/project.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
@@ -408,6 +409,8 @@ int run_plan(struct program *program)
         code = print_json_object(program, plan);
     else
         code = print_plan(program, plan);
+    if (code == EXIT_OK && !file)
+        project_advise_reading(program, id);
 
     bool repairs = program_has(program, OPTION_REPAIR) && json_find_true(json_get(plan, "drift"), "repairable");
     if (code == EXIT_OK && program_has(program, OPTION_DETAILED_EXITCODE) &&

@@ -248,11 +248,15 @@ int run_update(struct program *program)
     struct stat info;
     bool is_file = error && memories_error_code(error) == MEMORIES_NOT_FOUND && settings->argument_count < 2 &&
                    !stat(settings->arguments[0], &info) && S_ISREG(info.st_mode);
+    bool is_stopped = deployment && text_equals(memories_deployment_status(deployment), "stopped");
     code = work_finish(program, deployment, NULL, error);
+    if (is_stopped)
+        report_advice(program, "The deployment is stopped. To start it, run: memories start %s",
+                      settings->arguments[0]);
     if (is_file)
         report_advice(program, "name the deployment before the file: memories update ID %s", settings->arguments[0]);
     if (code == EXIT_OK && settings->argument_count < 2)
-        project_advise_deploy(program, settings->arguments[0]);
+        project_advise_reading(program, settings->arguments[0]);
     return code;
 }
 

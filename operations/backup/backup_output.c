@@ -367,7 +367,7 @@ static json_object *list_kept(const struct backup_output *output)
     int failed = json_add(kept, key) ||
                  json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
                  json_set_string(key, "why",
-                                 "this key decrypts the backup's secrets; a backup with a passphrase does not "
+                                 "it opens the backup's secrets; a backup with a passphrase does not "
                                  "need it");
     return failed ? NULL : STEAL(kept);
 }

@@ -19,7 +19,7 @@ make_shop_history
 lacks -r -e plain-old-upload -e plain-tea -e schema.sql "$archive"
 
 expect 2 memories restore shop --at '2001-01-01 12:00 UTC' --yes
-contains "$err" 'it reaches from'
+contains "$err" 'it covers from'
 expect 0 memories restore shop --at "$moment" --yes
 equal "$(sql_of shop 'SELECT count(item) FROM orders')" 1000
 equal "$(among_data shop 'cat uploads/* | sort; sort -u started' | xargs)" 'new plain-old-upload 1'

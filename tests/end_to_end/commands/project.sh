@@ -34,7 +34,16 @@ environments:
   staging: {}
 YAML
 
-echo "a file without a name is named after its directory"
+echo "files without a name, in directories with the same name, describe different deployments"
+mkdir -p "../other/My Shop"
+cp memories.yaml "../other/My Shop"
+planned() { memories plan 2>&1 | sed -n 's/^Planning new deployment \(my-shop-[0-9a-f]\{6\}\) .*/\1/p'; }
+name=$(planned)
+different "$(cd "../other/My Shop" && planned)" "$name" "two projects share a deployment"
+equal "$(planned)" "$name"
+sed -i '1i name: my-shop' memories.yaml
+
+echo "the first deployment"
 expect 0 memories validate
 contains "$out" "memories.yaml: valid"
 expect 4 memories status
@@ -64,7 +73,9 @@ echo "complete command lines keep their meaning"
 echo three >version
 expect 0 memories update my-shop
 contains "$err" "No changes"
-contains "$err" "did not read memories.yaml or ship your local changes"
+contains "$err" "did not read memories.yaml or your local changes"
+expect 0 memories plan my-shop
+contains "$err" "To preview them, run: memories plan"
 expect 0 memories run -- my-shop cat version
 equal "$out$err" two
 expect 4 memories run my-shpo -- cat version
@@ -96,7 +107,10 @@ equal "$(no_changes resume)" "there was no interrupted work to finish"
 equal "$(no_changes restart)" null
 equal "$(no_changes stop)" null
 equal "$(no_changes stop)" "the deployment was already stopped"
+expect 0 memories deploy
+contains "$err" "The deployment is stopped. To start it, run: memories start my-shop"
 equal "$(no_changes start)" null
+expect 0 memories rollback 1
 
 echo "--env selects another deployment"
 expect 0 memories deploy --env staging
@@ -108,6 +122,9 @@ expect 0 memories update my-shop-staging
 contains "$err" "run: memories deploy --env staging"
 expect 2 memories status my-shop --env staging
 expect 2 memories status --env stagign
+expect 0 memories maintenance off --env staging
+expect 2 memories deploy --env staging --allow-data-loss
+contains "$err" "memories update my-shop-staging memories.yaml --env staging"
 
 echo "destroying data needs the name or a confirmation"
 expect 0 memories backup
@@ -132,7 +149,7 @@ expect 2 memories backups --remove
 contains "$err" "backups needs"
 
 echo "a name is not taken for the beginning of an id"
-sed -i '1i name: standalone' memories.yaml
+sed -i '1s/my-shop/standalone/' memories.yaml
 expect 4 memories stop
 
 echo "the file is not recommended for another deployment"

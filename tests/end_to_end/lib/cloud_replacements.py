@@ -134,7 +134,7 @@ def postgres_stays_on_its_architecture(site):
     site.deploy("postgres")
     for command in ("plan", "update"):
         error = site.refuse(command, "site", "--set", f"{TYPE_KEY}={ARM}")
-        contains(error, "PostgreSQL's files from x86_64", "memories backup")
+        contains(error, "PostgreSQL's data files from x86_64", "memories backup")
 
 
 @case()
