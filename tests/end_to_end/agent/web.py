@@ -41,7 +41,7 @@ class Served(unittest.TestCase):
         for name in "page", "metrics":
             self.assertEqual(os.stat(f"{DIRECTORY}/{name}.token").st_mode & 0o777, 0o600)
             self.assertNotIn(read_token(name), self.agent.log())
-        self.assertIn(f"the status page is at {self.agent.url}/,", self.agent.log())
+        self.assertIn(f"the status page is at {self.agent.url}/;", self.agent.log())
 
     def test_other_sites_are_refused_even_with_the_token(self):
         for headers in ({"Host": "rebound.example"}, {"Host": "localhost.example:80"}, {"Origin": "null"},
