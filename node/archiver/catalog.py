@@ -50,7 +50,8 @@ def read_newest_catalog(repository: Repository, editions: dict[Edition, list[str
     for edition in sorted((one for one in editions if one[0] == generation), reverse=True):
         found = [catalog for name in editions[edition] if (catalog := read_one_catalog(repository, name))]
         if found and edition[1] and len(found) < len(editions[edition]):
-            say("one of the two copies of the archive's catalog is unreadable, so the last transfer may be missing")
+            say("one of the two copies of the archive's catalog is unreadable, so the most recently archived "
+                "changes may be missing")
         if found:
             return max(found, key=lambda catalog: int(catalog.get("serial", 0)))
     return {}

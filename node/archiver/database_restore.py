@@ -163,7 +163,7 @@ class DatabaseRestore:
                 self.finish_seed()
             return
 
-        reason = next(iter(self.unreadable.values()), "no base backup can be recovered to that point in time")
+        reason = next(iter(self.unreadable.values()), "no base backup can be recovered to the requested point in time")
         if "seed" in self.layout:
             raise Failure(reason)
         self.outcome.lacks([f"the whole database is missing: {reason}"])

@@ -50,8 +50,8 @@ def queue_release(queue: Path, request: Settings) -> None:
         try:
             sizes = {path: path.stat().st_size for path in files_of_bundle(configuration / "shipping/private", digest)}
         except FileNotFoundError:
-            say("the archive lacks files that the configuration refers to, because they are not on the node; keep "
-                "your own copy of these files")
+            say("the archive lacks files that the configuration refers to, because those files are not on the node; "
+                "keep your own copy of these files")
             continue
         files += list(sizes)
         header.setdefault("bundles", []).append({"digest": digest, "manifest_bytes": next(iter(sizes.values())),

@@ -35,7 +35,7 @@ def is_plain_directory(path: Path) -> bool:
 
 def path_below(top: Path, name: str) -> Path:
     if {"", ".", ".."} & {*name.split("/")}:
-        raise Failure(f"a change set has the invalid path {name!a}")
+        raise Failure(f"an archived set of file changes contains the invalid path {name!a}")
     return top / name
 
 

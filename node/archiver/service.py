@@ -260,7 +260,8 @@ class Archiver:
         faults = [f"the archive is damaged: {text}" for text in damage_of(written)]
         has_failed = self.problems.keys() & {UPKEEP_OF_FILES, UPKEEP_OF_DATABASE}
         if upkeep.is_overdue() and (has_failed or time.monotonic() > self.began + DAY_S):
-            faults.append("the archive's verification or expiry has not succeeded for over a day")
+            faults.append("the archive's verification, or its deletion of expired backups, has not succeeded for "
+                          "over a day")
         self.status = {"until": safe_until(written), "fault": "; ".join(faults) or None,
                        "verified": min(turn["at"] for turn in written["verified"].values()),
                        "notice": "; ".join(notices_of(written)) or None}

@@ -117,7 +117,7 @@ def supply(repository: Repository, request: Settings) -> None:
     is_new = settings["access"] != former.get("access")
     takes_over = "takeover" in settings
     if repository.place.is_directory and Path(repository.place.path).resolve().is_relative_to(Path.cwd()):
-        raise Refusal(os.EX_DATAERR, "the archive can't be located inside the data that it protects")
+        raise Refusal(os.EX_DATAERR, "the archive can't be located inside the data directory that it backs up")
     if (is_new or takes_over) and request["is_strict"]:
         claim(read_catalog(repository), settings)
     if is_new and request["is_strict"]:
@@ -203,8 +203,8 @@ def fetch_releases(repository: Repository, catalog: Settings, wanted: Settings, 
     try:
         fetch_release(repository, catalog, wanted, earlier)
     except ProgramFailure as failure:
-        outcome.lacks([f"release {wanted['number']} is unreadable, so the latest release must be used instead "
-                       f"({failure})"])
+        outcome.lacks([f"application release {wanted['number']} is unreadable in the archive, so the latest release "
+                       f"must be used instead ({failure})"])
         return last, last
     return earlier, last
 

@@ -48,7 +48,7 @@ def find_window(repository: Repository, log: Settings, moment: float, is_last: b
     marks = marks_of(repository, log, periods[index])
     before = [mark for mark in marks if mark.at <= moment][-1]
     if before == marks[-1] and moment <= periods[index].get("abandoned_until", 0):
-        outcome.lacks([f"a failover discarded commits after {as_time(before.at)}"])
+        outcome.lacks([f"a database failover discarded commits after {as_time(before.at)}"])
     elif before.position == periods[index]["last_position"] and moment <= periods[index]["until"]:
         return Window(before, before)  # The database was idle.
 

@@ -49,7 +49,7 @@ int control_open(struct control *control, const char *path, struct problem *prob
 static void drop_client(struct control *control, size_t index)
 {
     if (control->clients[index].holds)
-        ingress_log("a client has released its hold on requests");
+        ingress_log("a client of the control socket has released its hold on requests");
     close(control->clients[index].fd);
     control->clients[index] = control->clients[--control->client_count];
 }

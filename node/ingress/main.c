@@ -29,7 +29,7 @@ static int probe(const char *address, long port, struct problem *problem)
         return 0;
 
     puts(PROBE_NO_TARGET);
-    return FAIL(problem, "no target of port %s works", route);
+    return FAIL(problem, "no backend (target) of port %s is healthy", route);
 }
 
 int main(int count, char **arguments)

@@ -215,9 +215,10 @@ static int read_destination(struct json_span object, struct settings *settings, 
         read_flag(&members.tls, &route->sends_tls, problem))
         return problem->status;
     if (route->sends_tls && json_member_items(&members.fallbacks) && !settings->fallback_authority)
-        return problem_invalid(problem, members.fallbacks.name, "with tls, the settings need a fallback_authority");
+        return problem_invalid(problem, members.fallbacks.name,
+                               "with tls, the gateway's settings need a fallback_authority");
     if (route->verifies_targets && !(route->sends_tls && settings->fallback_authority))
-        return problem_invalid(problem, members.verify.name, "this needs tls and a fallback_authority");
+        return problem_invalid(problem, members.verify.name, "this setting needs tls and a fallback_authority");
 
     bool has_tls = false;
     route->has_steps = members.check_steps.value.length;
@@ -233,7 +234,7 @@ static int read_port(const struct json_member *member, struct settings *settings
     if (read_number(member, UINT16_MAX, port, problem))
         return problem->status;
     if (settings_find_port(settings, *port))
-        return problem_invalid(problem, member->name, "another route has the same value");
+        return problem_invalid(problem, member->name, "another route has the same value for this setting");
     settings->ports[settings->port_count++] = *port;
     return 0;
 }
@@ -284,7 +285,8 @@ static int read_names(const struct json_member *member, struct settings *setting
             return problem_invalid(problem, member->name, "item %zu is not a name in lower-case ASCII", i + 1);
         const struct ingress_route *other = route_find_by_name(settings, names[i], route->path);
         if (other && !strcmp(other->path, route->path))
-            return problem_invalid(problem, member->name, "another route has item %zu with the same path", i + 1);
+            return problem_invalid(problem, member->name,
+                                   "another route already has the host name in item %zu, with the same path", i + 1);
         if (sites_find_name(sites, names[i]))
             continue;
         if (sites->name_count == GATEWAY_NAMES_MAX)

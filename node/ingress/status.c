@@ -144,7 +144,8 @@ static int answer_advice(struct request *request)
 {
     const struct status *status = request->context;
     if (!acme_take_advice(status->acme, request->argument))
-        return problem_set(&request->problem, 403, "forbidden", "the request is not signed with the gateways' key");
+        return problem_set(&request->problem, 403, "forbidden",
+                           "the request is not signed with the key that the gateways share");
     buffer_add(&request->answer, "{}");
     return 0;
 }

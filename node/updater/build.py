@@ -90,7 +90,7 @@ def explain_isolation(node: Node, build: Build, output: str) -> str:
     if not (build.for_engine and node.layout.is_local and re.search(NO_NETWORK, output)):
         return ""
 
-    remedy = "ship the packages in workload.directory, or name a mirror on this machine"
+    remedy = "include the packages in workload.directory, or name a mirror on this machine"
     if build.dockerfile:
         remedy = "get the base images with `podman pull` on this machine, and " + remedy
     return f"with the provider `local`, the nodes of a swarm have no internet access: {remedy}"

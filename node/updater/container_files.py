@@ -213,7 +213,7 @@ class Root:
         if self.is_covered(typed, path, place):
             return
         if not self.is_lasting(path) and self.is_reserved(path):
-            return tell(f"{typed} is not kept, because the node's own directories are at that path")
+            return tell(f"{typed} is not kept across restarts, because the node's own directories are at that path")
         require(os.path.realpath(place) == place or not self.entry.container,
                 f"the data of {typed} is behind a symbolic link; replace the link with the data")
 

@@ -76,6 +76,6 @@ def give_volume(node: Node, engine: Engine, builder: Builder, image: Document) -
         return
 
     if os.listdir(top):
-        node.notes.append(f"changing the owner of the files in keep and %d to user {uid}")
+        node.notes.append(f"changing the owner of the files in workload.keep and the data directory %d to user {uid}")
     # The top comes last, so that the next shipment finishes an interrupted change.
     visit_tree(top, lambda descriptor: os.chown(f"/proc/self/fd/{descriptor}", uid, gid))

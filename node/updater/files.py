@@ -123,7 +123,8 @@ def content_of(file: PlannedFile) -> IO[bytes]:
 
 def put_file(node: Node, path: str, file: PlannedFile, before: WrittenFile | None, has_changed: bool) -> None:
     if not own_directory_of(node.layout, path):
-        require(not node.layout.is_local, f"{path} is outside of %c, %d and %l")
+        require(not node.layout.is_local, f"{path} is outside of %c, %d and %l (the node's configuration, data and "
+                                          "log directories)")
         if has_changed:
             borrow(node.layout, path)
     with ExitStack() as stack:

@@ -232,7 +232,8 @@ def report_written(node: Node) -> Document:
     if settings.has_image or settings.containers and not settings.tree_name:
         return {}
 
-    require(can_scan(node, settings), "the origin of this version's files is unknown")
+    require(can_scan(node, settings), "the original file list of this version is unknown, so files that the "
+                                      "application has written can't be identified")
     scan, report = Scan(node, settings, []), {}
     if found := list(islice(scan.files(CACHE_FILES_MAX), NAMED_MAX + 1)):
         more = ", among others" if len(found) > NAMED_MAX else ""

@@ -37,7 +37,8 @@ class Entry:
 def entries(bundle: str) -> Iterator[Entry]:
     """Each entry lies in a directory that an earlier one has made, and so never behind a link."""
     with open("manifests/" + bundle, "rb") as file:
-        require(json.loads(file.readline(BLOCK)) == {"bundle": 1}, "the manifest has an unknown format")
+        require(json.loads(file.readline(BLOCK)) == {"bundle": 1}, "the manifest (the list of uploaded files) has "
+                                                                   "an unknown format")
         directories, last = {""}, ""
         for number, line in enumerate(iter(lambda: file.readline(BLOCK), b"")):
             kind, path, *rest = json.loads(line)

@@ -85,7 +85,7 @@ def files_of(node: Node, settings: Settings, served_ports: int = 1) -> dict[str,
     for file in settings.files:
         path, text = os.path.normpath(file.path), file.content
         require(not f"{path}/".startswith((layout.shipping + "/", layout.app + "/")),
-                f"{path} is reserved for shipped files")
+                f"{path} is reserved for the files that memories uploads to the node")
         if overlap and file.service == GATEWAY and file is gateway_file(settings):
             text = redirect(text, overlap.ports[0], ports_in_turn(node, overlap)[:served_ports], layout.advertised)
         planned = PlannedFile(hashlib.sha256(text.encode()).hexdigest(), 0o644, text, file.service)

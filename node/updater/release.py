@@ -202,8 +202,8 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     except Refusal as failure:
         if moved or not may_be_ahead(node, settings, told, occasion):
             raise
-        node.warn(failure.message + "; continuing, because the data has already worked with this version or a later "
-                                    "one. The command's output is in the log of memories-receiver")
+        node.warn(failure.message + "; continuing, because this version or a later one has already run successfully "
+                                    "with this data. The command's output is in the log of memories-receiver")
     finally:
         if (after := list_tree(settings)) != before:
             note_tree(node, settings, replace(tree_of(node, settings), has_more=True, is_rewritten=not before <= after))

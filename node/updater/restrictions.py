@@ -22,7 +22,7 @@ def restrict_like(unit: str) -> None:
     holder = subprocess.run(["/bin/sh", "-c", LIKE_UNIT, unit, "run-memories-" + os.urandom(8).hex()],
                             stdin=subprocess.DEVNULL, capture_output=True, text=True)
     if holder.returncode:
-        raise OSError(0, f"systemd does not give it the mounts of {unit}", holder.stderr.strip())
+        raise OSError(0, f"systemd does not give the command the mounts of {unit}", holder.stderr.strip())
     here, mounts = os.open(".", os.O_PATH), f"/proc/{holder.stdout.strip()}/ns/mnt"
     if not os.path.samefile(mounts, "/proc/self/ns/mnt") and libc.setns(os.open(mounts, os.O_RDONLY), 0):
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), mounts)

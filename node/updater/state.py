@@ -59,7 +59,7 @@ def stored_settings(document: Document, layout: Layout) -> Settings:
     """Those of a later release may have another form. They must not keep the updater from taking new ones."""
     with suppress(Exception):
         return parse_settings(document, layout)
-    print("the stored settings can't be read; the next update replaces them", flush=True)
+    print("the node's stored workload settings can't be read; the next update replaces them", flush=True)
     return replace(parse_settings({}, layout), document=document, is_unreadable=True)
 
 

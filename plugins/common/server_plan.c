@@ -46,7 +46,7 @@ static int32_t check_token(struct memories_call *call, json_object *tokens, size
     const char *where = plugin_format(call, "config.server.gateway.tokens[%zu]", index);
     if (!name && !sha256)
         return plugin_fail(call, MEMORIES_INVALID, where, "give the token a name, and memories generates its value",
-                           "expected name or sha256, found neither");
+                           "expected the token's `name` or `sha256`, found neither");
     if (name && (!strcmp(name, SERVER_FIRST_TOKEN) || server_token_is_internal(name)))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another name",
                            "the token name \"%s\" is reserved for a token that memories creates", name);
@@ -102,7 +102,7 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
         return plugin_fail(
             spec->call, MEMORIES_INVALID, "config.server.gateway.first_token",
             "add a token to config.server.gateway.tokens, such as {name: second, right: write, space: \"*\"}",
-            "without the first token, the server would have no token that clients can use");
+            "without the default first token, the server would have no token that clients can use");
     describe_program(spec);
     if (has_first)
         grant(plan, SERVER_FIRST_TOKEN, "write", "*", NULL);

@@ -19,7 +19,7 @@ json_object *memories_kit_answer_wait(const char *message, int poll_after_ms)
 const char *memories_kit_answer_node_problem(json_object *node)
 {
     if (json_get_bool(node, "unseen", false)) /* its state is only the last one on record */
-        return "the provider can't observe the node";
+        return "the provider can't determine the state of the node";
     if (!json_says(node, "state", "ready"))
         return json_get_string_or(node, "state", "absent");
     return json_get_string(json_get(node, "outputs"), "address") ? NULL : "the node has no address";

@@ -177,7 +177,8 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     int port = outer_port(asked);
     if (belongs_to_sites(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "remove the entry, because sites need no entry in this list, or choose another port",
+                           "remove the entry, because the ports of HTTPS sites are forwarded without an entry in "
+                           "this list, or choose another port",
                            "port %d belongs to %s", port, sites_where(planner->spec));
     if (!offer)
         return balancer_refuse_port(call, planner->options, where, inner_port(asked));
@@ -355,14 +356,15 @@ static int32_t check_site_port(const struct planner *planner, int port)
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
         return plugin_fail(
             spec->call, MEMORIES_INVALID, WHERE, "list only the ports that need the load balancer in " WHERE ".ports",
-            "a load balancer supports at most %d ports, and the sites need two of them", GATEWAY_ROUTES_MAX);
+            "a load balancer supports at most %d ports, and the HTTPS sites need two of them", GATEWAY_ROUTES_MAX);
     if (!balancer_find_offer(planner->options, port))
         return MEMORIES_OK;
     bool is_in_the_way = planner->options->shares_ports && balancer_is_direct(spec) && !balancer_is_always_direct(spec);
     if (is_in_the_way || !balancer_takes(spec, port))
         return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
                            "move the program to another port, such as 8080, and route a site to that port",
-                           "the sites need port %d, but a program of the deployment already uses that port", port);
+                           "the HTTPS sites need port %d, but a program of the deployment already uses that port",
+                           port);
     return MEMORIES_OK;
 }
 
@@ -378,7 +380,7 @@ static int32_t check_site_sources(struct spec *spec, json_object *sources)
         AUTO_JSON json_object *own = find_sources(spec, SITE_HTTPS_PORT, target_of_site(spec, i));
         if (!spec->failed && !(json_has_strings(own, sources) && json_has_strings(sources, own)))
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.security.rules",
-                               "add a rule for port 443 that specifies who may reach all sites",
+                               "add a firewall rule for port 443 that specifies who may reach all sites",
                                "the ports %d and %d are open to different sources, but their sites share port 443",
                                target_of_site(spec, 0), target_of_site(spec, i));
     }
@@ -399,7 +401,7 @@ static int32_t choose_routed_port(struct planner *planner, int port, int *chosen
     *chosen = spec_use_inner_port(spec, port == SITE_HTTPS_PORT ? ROUTED_HTTPS_PORT : ROUTED_HTTP_PORT);
     if (balancer_find_offer(planner->options, *chosen) || json_find_int(planner->ports, "port", *chosen))
         return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "use a different port instead",
-                           "the sites need port %d, but the deployment already uses that port", *chosen);
+                           "the HTTPS sites need port %d, but the deployment already uses that port", *chosen);
     spec->failed |= json_set_bool(json_get(spec->document, "load_balancer"), "shared", true) ||
                     json_set_bool(json_ensure_object(planner->settings, "sites"), "accept_proxy", true);
     return MEMORIES_OK;

@@ -116,8 +116,8 @@ static int32_t read_name(struct reader *reader, json_object *site, const char *t
                                          name),
                            "no certificate can be ordered for the wildcard %s", name);
     if (++reader->name_count > GATEWAY_NAMES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, where, "use a wildcard, or several deployments",
-                           "the sites can have at most %d names in total", GATEWAY_NAMES_MAX);
+        return plugin_fail(call, MEMORIES_INVALID, where, "use a wildcard host name, or several deployments",
+                           "the sites can have at most %d host names in total", GATEWAY_NAMES_MAX);
     return json_add_string(json_ensure_array(site, "names"), name) ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
@@ -141,7 +141,8 @@ static int32_t read_redirect(struct spec *spec, json_object *site, const char *w
                            "specify the single host name that visitors should be redirected to",
                            "the target of a redirect can't be the wildcard %s", target);
     if (json_count(names) == 1 && json_has_string(names, target))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add the names that should be redirected to `names`",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                           "add the names that should be redirected to the site's list `names`",
                            "%s is the site's only name, so nothing is redirected", target);
     json_object *ordered = json_set_new_array(site, "names");
     spec->failed |= (json_has_string(names, target) && json_add_string(ordered, target)) ||
@@ -190,8 +191,8 @@ static int32_t settle_redirects(struct spec *spec)
         const char *name = find_loop(spec, json_get_string(json_at(sites, i % count), "redirect_to"), path ? path : "");
         if (name)
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                               "list the name that should serve the content in a site whose redirect_to is that name "
-                               "or is not set",
+                               "choose the host name that should serve the content, and list it in a site that has "
+                               "no redirect_to or that redirects to this host name",
                                "the redirects form a loop: %s%s redirects back to itself", name, path ? path : "");
     }
     for (size_t i = 0; count--;) /* those that only redirect go to the end */
@@ -248,7 +249,7 @@ int32_t sites_read(struct spec *spec, const struct balancer_options *options)
     json_object *domain = asked_for(spec, "domain"), *listed = asked_for(spec, "sites");
     if (json_count(listed) + (domain != NULL) > GATEWAY_SITES_MAX)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                           "combine the names that route to the same port into one site",
+                           "combine the host names that route to the same port into one site",
                            "a deployment can have at most %d sites", GATEWAY_SITES_MAX);
     int32_t code = domain ? read_domain(&reader, json_object_get_string(domain)) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(listed); i++)

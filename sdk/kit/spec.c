@@ -21,7 +21,7 @@ int32_t spec_begin(struct spec *spec, struct memories_call *call, const char *re
     spec->deployment = json_get_string(spec->request, "deployment");
     if (!spec->deployment)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
-                           "the request for the slot plan specifies no deployment");
+                           "the request to the topology's `plan` callback specifies no deployment");
     spec->document = json_object_new_object();
     spec->failed |= json_fill(spec->document, JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("topology", topology));
     spec->failed |= json_set(spec->document, "network", NULL); /* keeps the place: documents are read by people too */

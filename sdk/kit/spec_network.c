@@ -289,7 +289,7 @@ int32_t spec_network(struct spec *spec, const struct spec_opening *openings, siz
         spec_warn(spec, "network.operators has no effect: %s",
                   ARRAY_FIND(openings, count, source, SPEC_OPERATORS) || json_get(spec->document, "login_key")
                       ? "rules in network.security already cover the ports that are used to manage the nodes"
-                      : "this topology uses no port on its nodes to manage them");
+                      : "this topology opens no management port on its nodes");
     add_placement(spec, network, document);
     return MEMORIES_OK;
 }

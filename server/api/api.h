@@ -34,7 +34,7 @@ struct api {
 
 #define API_WITHOUT_NOTES                                                                                   \
     "the server's notes are missing, and it does not create an empty store automatically: put their files " \
-    "back, restore a backup, or give them up with memories heal --allow-data-loss"
+    "back, restore a backup, or accept the loss of the notes with memories heal --allow-data-loss"
 
 /* Each table ends with a route whose path is NULL. */
 extern const struct route health_routes[];   /* health.c: /healthz, /readyz, /v1/info */

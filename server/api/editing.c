@@ -223,8 +223,8 @@ static int check_ends(const struct period *period, const char *name, struct prob
 {
     if (period && period->begins_us == INT64_MIN && period->ends_us == INT64_MAX)
         return problem_invalid(problem, name,
-                               "nothing is deleted, because the period is open at both ends; give a start or an "
-                               "end");
+                               "nothing is deleted, because the filter's time period is open at both ends; give a "
+                               "start or an end");
     return 0;
 }
 
@@ -240,9 +240,9 @@ static int check_spared(const struct tag *tags, size_t count, bool needs_all, st
                                    tags[i].value);
         if (needs_all && tags_run(tags + i, count - i) > 1)
             return problem_invalid(problem, tags[i].name,
-                                   "within \"not\", a list protects only notes that have all of its values, so "
-                                   "nothing is deleted; write {\"in\": [...]} to match any of the values, or use "
-                                   "\"and\" to match all");
+                                   "within \"not\", a list protects only notes that have all of the listed tag "
+                                   "values, so nothing is deleted; write {\"in\": [...]} to match any of the values, "
+                                   "or use \"and\" to match all");
     }
     return 0;
 }

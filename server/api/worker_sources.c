@@ -97,7 +97,8 @@ static int take_place(const struct note *note, void *context, struct problem *pr
     struct buffer *place = context;
     if (!note->place)
         return problem_set(problem, 400, "no_place",
-                           "this note has no place; add a place to the note, or give a bbox instead");
+                           "this note has no place (geographic location); add a place to the note, or give a bbox "
+                           "instead");
     buffer_add(place, note->place);
     return place->failed ? problem_no_memory(problem) : 0;
 }

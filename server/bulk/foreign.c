@@ -136,8 +136,8 @@ static const char *find_owner(const struct tag_list *owners, const char *name, c
         return owner;
     if (count)
         input_warn(input, WARNING_NO_OWNER,
-                   "a relation gets no %s, because the memories have several different values; export the memories "
-                   "for each value separately",
+                   "an imported relation gets no %s, because the memories have several different values for that "
+                   "field; export the memories for each value separately",
                    name);
     return NULL;
 }

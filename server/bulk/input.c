@@ -12,8 +12,8 @@ static const struct {
     [OPTION_TEXT] = { "text", "text=NAME in the URL names the column or field that contains the text" },
     [OPTION_DATES] = { "dates", "add dates=dmy or dates=mdy to the URL, or write dates as 2026-05-03" },
     [OPTION_ZONE] = { "zone", "add a time zone to the URL, such as zone=Europe/Vienna, zone=UTC or zone=-07:00" },
-    [OPTION_EXISTING] = { "existing", "existing=keep or both in the URL keeps the stored note, and dry_run=true "
-                                      "previews the import" },
+    [OPTION_EXISTING] = { "existing", "existing=keep or existing=both in the URL keeps the stored note, and "
+                                      "dry_run=true previews the import" },
     [OPTION_MARK] = { "numbers", "numbers=comma or numbers=point in the URL sets the decimal mark, so that range "
                                  "filters work" },
     [OPTION_NO_NUMBERS] = { "numbers", "numbers=text in the URL keeps cells as they are written" },

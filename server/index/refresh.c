@@ -319,8 +319,8 @@ static bool fits_memory(const struct refresh *refresh)
 {
     return snapshot_footprint(refresh->draft).bytes <= budget_of(SHARE_ALL) / 2 ||
            !problem_set(refresh->problem, 507, "disk_full",
-                        "the index of this space fits neither the server's disk nor its memory; delete notes, or free "
-                        "some disk space");
+                        "the search index of this space fits neither the server's disk nor its memory; delete notes, "
+                        "or free some disk space");
 }
 
 int refresh_notes(struct refresh *refresh, struct numbers *numbers)

@@ -273,7 +273,8 @@ static int check(struct watch *watch, struct problem *problem)
     if (!is_behind && watch->present.revision > etcd->watch_revision)
         etcd->watch_revision = watch->present.revision;
     if (is_behind && ++watch->stalled_checks > STALLED_CHECKS_MAX)
-        return problem_set(problem, 503, "unavailable", "etcd has changes, but its watch does not send them");
+        return problem_set(problem, 503, "unavailable",
+                           "etcd has newer changes, but does not send them on this server's watch stream");
     if (etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem))
         return problem->status;
     follower_is_in_touch(&etcd->follower, etcd_needed_revision(&watch->present));

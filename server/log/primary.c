@@ -43,10 +43,12 @@ static int take_gap(const struct reply *reply, const char *code, struct problem 
 {
     if (text_equals(code, LOG_FORGOTTEN))
         return problem_set(problem, 410, LOG_FORGOTTEN,
-                           "the primary no longer has the records of deletions that this server missed");
+                           "the primary server no longer has the records of deletions that this server missed");
     if (reply->is_replaced)
         return problem_set(problem, 410, LOG_REPLACED, "the primary's notes were restored from a backup, or discarded");
-    return problem_set(problem, 410, "gone", "the primary now has a different store, or an earlier state of its store");
+    return problem_set(problem, 410, "gone",
+                       "the primary server now has a different store of notes, or an earlier state of "
+                       "its store");
 }
 
 static int take_error(const struct reply *reply, struct problem *problem)
@@ -121,7 +123,7 @@ static int begin_load(struct follower *follower, const struct page *first, struc
 {
     char lineage[HISTORY_BYTES];
     if (follower->keeps_notes && *first->lineage && strcmp(first->lineage, store_lineage(follower->log.store, lineage)))
-        return problem_set(problem, 410, "gone", "the primary now has a different store");
+        return problem_set(problem, 410, "gone", "the primary server now has a different store of notes");
     return follower_begin_load(follower, problem);
 }
 
@@ -184,8 +186,8 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
     int status = call_primary(follower, &call, problem);
     if (status == 400 && strstr(problem->where, "memory.tags.")) /* this server has found them valid */
         return problem_invalid(problem, "tags",
-                               "the primary runs an earlier release, which allows only one value per tag; give one "
-                               "value, or try again after the primary is updated");
+                               "the primary server runs an earlier release, which allows only one value per tag; "
+                               "give one value, or try again after the primary is updated");
     if (!status)
         status = take_receipt(&call.reply, changes, count, written, problem);
     return status == 504 ? log_outcome_is_unknown(problem) : status;

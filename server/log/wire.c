@@ -141,7 +141,9 @@ static int read_embedding(struct json_reader *reader, struct arena *arena, struc
     for (struct json_span name; json_reader_member(reader, &name);)
         if (read_embedding_member(reader, name, arena, change, problem))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
-    return change->expected && change->note.model ? 0 : problem_invalid(problem, NULL, "expected \"of\" and \"model\"");
+    return change->expected && change->note.model
+               ? 0
+               : problem_invalid(problem, NULL, "expected the fields \"of\" and \"model\" in an embedding");
 }
 
 /* The members of a change, in whichever of its forms. */
@@ -203,7 +205,7 @@ static int read_record(struct json_reader *reader, struct arena *arena, struct c
         if (read_record_member(reader, name, arena, &record, problem))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
     if (record.change.is_deletion + (record.change.note.text != NULL) + record.embedding.is_embedding != 1)
-        return problem_invalid(problem, NULL, "expected either \"memory\" or \"deleted\": true");
+        return problem_invalid(problem, NULL, "expected either the field \"memory\" or \"deleted\": true");
     *change = record.embedding.is_embedding ? record.embedding : record.change;
     change->note.space = record.space;
     change->note.id = record.id;
@@ -255,7 +257,9 @@ static int read_history(struct json_reader *reader, struct page *page, char hist
     if (member_read_text(reader, &page->batch.arena, &name, problem))
         return problem->status;
     if (!wire_is_history(name))
-        return problem_invalid(problem, NULL, "this is not a valid history identifier");
+        return problem_invalid(problem, NULL,
+                               "this is not a valid history identifier (the \"history\" value of a previous "
+                               "response)");
     snprintf(history, HISTORY_BYTES, "%s", name);
     return 0;
 }
@@ -290,7 +294,7 @@ static int read_page(struct json_reader *reader, struct page *page, struct probl
         if (read_page_member(reader, name, page, problem))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
     if (!*page->reached.history || page->reached.revision < 0)
-        return problem_invalid(problem, NULL, "expected \"history\" and \"revision\"");
+        return problem_invalid(problem, NULL, "expected the fields \"history\" and \"revision\"");
     for (size_t i = 0; i < page->batch.count; i++) {
         int64_t revision = page->batch.changes[i].note.revision;
         if (!revision || revision > page->reached.revision)

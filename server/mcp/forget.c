@@ -137,6 +137,7 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
     }
 
     if (!deletion.max_count && !deletion.is_dry_run)
-        return problem_invalid(problem, "max_count", "0 allows no deletion; send 1");
+        return problem_invalid(problem, "max_count",
+                               "a max_count of 0 allows no deletion; set max_count to 1 to delete this memory");
     return deletion.is_dry_run ? preview(request, id, &deletion, result) : forget_one(request, id, result);
 }

@@ -116,7 +116,9 @@ int look_arguments_parse(struct json_span object, struct arena *arena, struct lo
                                "give either a point, [longitude, latitude], or a bbox, [west, south, east, north], "
                                "or a feature, SOURCE/ID, or the id of a memory");
     if (arguments->after && !arguments->source)
-        return problem_invalid(problem, "after", "paging continues in only one source; give its name as source");
+        return problem_invalid(problem, "after",
+                               "`after` requests the next page of a single source; give that source's name in "
+                               "the argument `source`");
     look_arguments_set_box(arguments, arguments->box);
     return 0;
 }

@@ -31,7 +31,8 @@ static int read_part(const struct json_member *member, struct recall *recall, st
     recall->part = json_member_text(member, recall->arena);
     if (!recall->id || !recall->part ||
         !text_is_listed(recall->part, (const char *[]){ "place", "time", "tags", NULL }))
-        return problem_invalid(problem, member->name, "text, place, time or tags is expected, together with an id");
+        return problem_invalid(problem, member->name,
+                               "this argument must be place, time, tags or text, and requires the argument `id`");
     return 0;
 }
 
@@ -48,7 +49,7 @@ static int read_arguments(struct json_span arguments, struct recall *recall, str
         empties_join(&query->filter, empties, recall->arena, problem))
         return problem->status;
     if (recall->id && filter_conditions(&query->filter))
-        return problem_invalid(problem, "id", "give either an id or filters");
+        return problem_invalid(problem, "id", "give either the id of a memory or filters, but not both");
     if (query->text && !query->text[strspn(query->text, "* \t\r\n")])
         query->text = NULL;
     return 0;

@@ -17,7 +17,7 @@
 #define PARTS_MAX 100   /* inner filters, and tests of tags: each may cost a pass over the space */
 #define VALUES_MAX 1000 /* that tags are compared with */
 #define EMPTIES_MAX 10  /* of each kind, that a warning names */
-#define IS_EMPTY "this condition is empty; fill it, or leave it out"
+#define IS_EMPTY "this condition is empty; give the condition a value, or leave it out"
 
 struct reading {
     struct json_reader reader;

@@ -56,7 +56,7 @@ static int check_position(struct position *position, struct problem *problem)
 {
     double longitude = position->on[LONGITUDE], latitude = position->on[LATITUDE];
     if (!isfinite(position->on[HEIGHT]))
-        return problem_invalid(problem, NULL, "the height is too large");
+        return problem_invalid(problem, NULL, "the position's height is too large");
     if (geometry_fit_degrees(&position->on[LONGITUDE], 180) && geometry_fit_degrees(&position->on[LATITUDE], 90))
         return 0;
     if (fabs(longitude) > 360 || fabs(latitude) > 360)
@@ -118,9 +118,9 @@ static int check_path(enum geometry_path path, size_t count, const struct positi
     if (path != PATH_RING)
         return 0;
     if (count && (first->on[LONGITUDE] != last->on[LONGITUDE] || first->on[LATITUDE] != last->on[LATITUDE]))
-        return problem_invalid(problem, NULL, "the ring is open; repeat its first position at its end");
+        return problem_invalid(problem, NULL, "the polygon's ring is open; repeat its first position at its end");
     if (count < 4)
-        return problem_invalid(problem, NULL, "a ring needs at least 4 positions; this one has %zu", count);
+        return problem_invalid(problem, NULL, "a polygon's ring needs at least 4 positions; this one has %zu", count);
     return 0;
 }
 
@@ -191,7 +191,7 @@ static int copy_geometry(struct json_reader *reader, struct writing *writing, in
 static int copy_collection(struct json_reader *reader, struct writing *writing, int nesting)
 {
     if (nesting == COLLECTION_DEPTH_MAX)
-        return problem_invalid(writing->problem, NULL, "collections may be nested at most %d deep", nesting);
+        return problem_invalid(writing->problem, NULL, "geometry collections may be nested at most %d deep", nesting);
     if (!json_reader_enter(reader, JSON_KIND_ARRAY))
         return member_mismatch(reader, "an array of geometries", writing->problem);
     buffer_add(&writing->text, "[");

@@ -47,7 +47,8 @@ static int read_content(struct prompt *prompt, const struct json_member *content
                 return problem_within(problem, "[%zu]", count);
             add_text(&prompt->question, text);
         }
-    return count ? 0 : problem_invalid(problem, NULL, "a string is expected, or an array with at least one part");
+    return count ? 0
+                 : problem_invalid(problem, NULL, "a string is expected, or an array with at least one content part");
 }
 
 int prompt_read(struct prompt *prompt, struct json_span messages, struct problem *problem)

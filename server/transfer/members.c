@@ -192,14 +192,15 @@ static const char *advise(const struct transfer *transfer, const struct location
     if (!transfer->takes_files || !*location->place || !strcmp(location->place, NOTES_VOLUME))
         return NULL;
     if (text_equals(member_store_kind(location), TRANSFER_LOSS_DATABASE))
-        return "if they have moved to a cluster, remove them with `memories exec ID -- rm -r .database/live`";
+        return "if the database has moved to a PostgreSQL cluster, remove its old files with `memories exec ID -- rm "
+               "-r .database/live`";
     if (member_store_kind(location))
         return NULL;
     if (!strcmp(location->place, WORKLOAD_VOLUME))
-        return "add workload.keep, or use %d";
+        return "add workload.keep to the configuration, or make the workload use the data directory %d";
     if (*location->place == '.')
-        return "give that service a new volume at the path of each VOLUME";
-    return "give the workload a volume of that name";
+        return "give that service a new volume at the path of each VOLUME in its image";
+    return "give the workload a volume with the same name as the volume in the backup";
 }
 
 static int enter_member(const struct pax_member *member, void *context, struct problem *problem)

@@ -109,7 +109,8 @@ int unseen_account(struct transfer *transfer, const struct pax_member *member, c
         return 0;
     return transfer_advise(transfer, "paths to the files in %d",
                            SHORT_TEXT(TEXT_BYTES,
-                                      "the programs would not see files such as %.200s, so pass %%d in a variable",
+                                      "the programs would not see files such as %.200s, so pass the data directory %%d "
+                                      "in a variable",
                                       location->path),
                            problem);
 }

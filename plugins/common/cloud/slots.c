@@ -51,7 +51,7 @@ static int32_t run(struct cloud *cloud, struct memories_call *call, const struct
     if (!count)
         return MEMORIES_OK;
     if (!cloud->deployment)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the provider was opened without a deployment");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the provider was opened without a deployment id");
     int32_t code = FIRST_FAILURE(objects_parse(&objects, cloud, call, operations, count, cloud->ops->kind_of),
                                  cloud->ops->open(&objects), step(&objects));
     objects_clear(&objects);

@@ -207,7 +207,8 @@ int32_t postgresql_act(const struct postgresql_node *node)
     const char *database = json_get_string(arguments, "database");
     int64_t sent = json_get_int(json_get(node->request, "progress"), "sent_bytes", 0);
     if (!text_equals(action, "import") && !text_equals(action, "databases") && !text_equals(action, "drop"))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request names an unknown action");
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL,
+                           "the request to the topology plugin names an unknown action");
     struct buffer step = plugin_buffer(call);
     buffer_printf(&step, "%s ", path ? "receive" : action);
     if (database)

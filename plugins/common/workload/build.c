@@ -80,24 +80,28 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
 {
     json_object *command = json_get(asked, "command");
     if (!language && !command && !json_get_object(asked, "tools"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "add language, command or both, or add dockerfile",
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
+                           "add `language`, `command` or both to the build, or add `dockerfile`",
                            "expected language or command, found neither");
     if (build_dockerfile(workload) && (json_get(asked, "language") || command || json_get(asked, "tools") ||
                                        json_get(asked, "inputs") || json_get(workload, "static")))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "remove these keys, and do their work in the Dockerfile",
                            "dockerfile can't be combined with language, tools, command, inputs or workload.static");
     if (json_get(asked, "target") && !build_dockerfile(workload))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".target", "add dockerfile, or remove target",
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".target",
+                           "add `dockerfile` to the build, or remove `target`",
                            "target names a Dockerfile stage, but the build has no dockerfile");
     if (json_get(asked, "output") && !command)
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output", "add command, or remove output",
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output",
+                           "add `command` to the build, or remove `output`",
                            "output is set, but the build has no command that creates it");
     json_each_member(asked, key, value) {
         if (strcmp(key, "secrets") && has_secret(value))
             return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
                                "list the secret in build.secrets, which is available only while dependencies are "
                                "installed",
-                               "a build can't use secrets here, because it runs the code of all its dependencies");
+                               "a build can't use secrets here, because the build runs the code of all its "
+                               "dependencies");
     }
     int32_t code = check_path(spec, build_dockerfile(workload), 1, KEY "." DOCKERFILE);
     return code ? code : command_check(spec, command, KEY ".command");

@@ -71,7 +71,9 @@ static int32_t read_item(const struct reader *reader, const struct field *field,
         return REFUSE(reader, "write two ranges with a comma between them", "the range %ld-%ld ends before it starts",
                       first, last);
     if (step < 1 || step > field->most + 1)
-        return REFUSE(reader, "a step applies only within its own field: for every two hours, write \"0 */2 * * *\"",
+        return REFUSE(reader,
+                      "a step (/N) applies only within its own field: for every two hours, write \"0 */2 * * "
+                      "*\"",
                       "\"%s\" is not a valid step for %s", step_word, field->noun);
     for (long value = first; value <= last; value += step)
         *set |= BIT(field == &fields[WEEKDAY] ? value % 7 : value);

@@ -58,7 +58,7 @@ static int32_t check_keys(struct spec *spec, json_object *holder, bool has_image
 {
     if (json_get(holder, "image") && json_get(holder, "image_archive"))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "image"),
-                           "remove image; the archive must contain a single image",
+                           "remove the key `image`; the archive must contain a single image",
                            "expected either image or image_archive, found both");
     if (!has_image && first_key(holder))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, first_key(holder)),
@@ -78,7 +78,8 @@ static int32_t check_workload(struct spec *spec, json_object *workload)
     bool has_files_too = json_get(workload, "build") || json_get(workload, "static");
     if (names_image(workload) && has_files_too)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
-                           "to run an image in addition to build or static, set the image on an entry of services",
+                           "to run an image in addition to `build` or `static`, set the image on an entry of "
+                           "workload.services",
                            "the workload's image can't be combined with build or static");
     return check_keys(spec, workload, images_has_own(workload));
 }
@@ -202,8 +203,8 @@ static int32_t take_web_port(struct spec *spec, json_object *workload, json_obje
 
     if (container && json_get(program, "port"))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "port"),
-                           "rename the service to web, or use publish; other containers can reach all ports of this "
-                           "service without either",
+                           "rename the service to web, or use the key `publish`; other containers can reach all "
+                           "ports of this service without these changes",
                            "only the service web accepts this key");
     return MEMORIES_OK;
 }

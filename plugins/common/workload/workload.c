@@ -104,7 +104,7 @@ int32_t workload_read_health_host(struct spec *spec, json_object *workload, cons
     if (!typed)
         return MEMORIES_OK;
     if (!json_get(health, "path"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add path, or remove host",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add path to the health check, or remove host",
                            "a health check without a path only opens a connection, and sends no Host header");
     if (gateway_can_send_host(typed) && (strpbrk(typed, ":_") || !typed[strspn(typed, "0123456789.")]))
         return MEMORIES_OK;

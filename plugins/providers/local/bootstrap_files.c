@@ -93,7 +93,8 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
     const char *place = place_of(files, file), *secret = json_get_string(file, "secret");
     if (!place) {
         problem_set(problem, MEMORIES_INVALID, "the file %s is outside the node's directories", named ? named : "");
-        return problem_hint(problem, "the path of a bootstrap file must begin with %%c/, %%d/ or %%l/");
+        return problem_hint(problem, "the path of a file written during node setup must begin with %%c/, %%d/ or %%l/ "
+                                     "(the node's configuration, data or log directory)");
     }
     size_t bytes;
     const char *content = content_of(files, file, &bytes);

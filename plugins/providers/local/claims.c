@@ -65,7 +65,8 @@ int32_t block_claim(const char *claims, struct block block, const char *deployme
     if (!made)
         return 0;
     if (errno != EEXIST)
-        return problem_set_errno(problem, errno, "can't claim addresses with %s", path);
+        return problem_set_errno(problem, errno, "can't reserve an address block for the deployment by creating %s",
+                                 path);
     if (held_by(path, deployment))
         return 0;
     problem_set(problem, MEMORIES_CONFLICT, "another deployment already uses the addresses %s", BLOCK_TEXT(block));
@@ -78,6 +79,6 @@ int32_t block_release(const char *claims, struct block block, const char *deploy
     if (!path)
         return problem->code;
     if (held_by(path, deployment) && unlink(path) && errno != ENOENT)
-        return problem_set_errno(problem, errno, "can't remove the claim %s", path);
+        return problem_set_errno(problem, errno, "can't remove the address block reservation %s", path);
     return 0;
 }

@@ -90,7 +90,7 @@ static json_object *expand_string(const char *text, const char *node_directory, 
         else if (directory_of(*at))
             buffer_printf(&expanded, "%s/%s", node_directory, directory_of(*at));
         else
-            problem_set(problem, MEMORIES_INVALID, "\"%s\" has an unknown specifier", text);
+            problem_set(problem, MEMORIES_INVALID, "\"%s\" has an unknown placeholder (specifier)", text);
     }
     json_object *string =
         problem->code || !buffer_text(&expanded) ? NULL : json_object_new_string(buffer_text(&expanded));

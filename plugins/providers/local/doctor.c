@@ -28,7 +28,7 @@ static void check_machine(struct doctor *doctor, const struct local *local)
     struct machine machine;
     machine_describe(&machine, local->state, false);
     doctor_add(doctor, "user", "ok",
-               rootless() ? "not root: the nodes' resource usage can't be limited"
+               rootless() ? "memories is not running as root: the nodes' resource usage can't be limited"
                           : "root: each node gets its own network and resource limits",
                NULL);
     const char *text = plugin_format(doctor->call, "%ld CPUs (%s), %.1f GB of memory, %.1f GB free on disk",

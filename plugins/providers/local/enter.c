@@ -44,7 +44,8 @@ int32_t local_enter(void *instance, struct memories_call *call, const char *requ
     const char *key = json_get_string(resource, "key"), *node = local_node_of_key(key);
     const char *restarted = json_get_string(document, "restart");
     if (!node || (!restarted && !json_count(command)))
-        return plugin_fail(call, MEMORIES_INVALID, key, NULL, "the enter request lacks a node or a command");
+        return plugin_fail(call, MEMORIES_INVALID, key, NULL,
+                           "the request to run a command on a node (`enter`) lacks a node or a command");
     struct problem problem = { 0 };
     AUTO_FREE char *program = local_supervisor(&problem);
     if (!program)

@@ -183,7 +183,9 @@ int32_t fabric_make(const struct local *local, json_object *network, bool whole,
     AUTO_FABRIC struct fabric fabric = { 0 };
     char here[BLOCK_TEXT_BYTES], there[BLOCK_TEXT_BYTES];
     if (!host_ends(network, here, there))
-        return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of access addresses");
+        return problem_set(problem, MEMORIES_INTERNAL,
+                           "the network has no block of access addresses (the addresses at which this "
+                           "machine reaches the nodes)");
 
     AUTO_BUFFER struct buffer host_side = { 0 }, fabric_side = { 0 };
     if (fabric_begin(local, &fabric, problem) || write_firewall(local, network, problem) ||

@@ -97,7 +97,8 @@ bool joins_need_process(const struct preparation *preparation)
 
 static int32_t refuse(struct preparation *preparation, const char *hint, const char *name, const char *reason)
 {
-    problem_set(&preparation->problem, MEMORIES_INVALID, "can't join \"%s\": %s", name, reason);
+    problem_set(&preparation->problem, MEMORIES_INVALID, "can't join the network of the deployment \"%s\": %s", name,
+                reason);
     problem_where(&preparation->problem, "%s", json_has_string(used_of(preparation), name) ? "config.uses" : WHERE);
     return problem_hint(&preparation->problem, "%s", hint);
 }
@@ -138,7 +139,7 @@ static int32_t check_joined(struct preparation *preparation, json_object *known,
                       name, "there is no deployment of this name or id");
     if (!strcmp(id, preparation->local->deployment))
         return refuse(preparation, "remove the entry: the nodes of a deployment already reach each other", name,
-                      "a deployment can't join itself");
+                      "a deployment can't join its own network");
     if (provider && strcmp(provider, "local") != 0)
         return refuse(preparation, "remove the entry: only deployments on this machine can be joined", name,
                       "that deployment is not on this machine");
@@ -182,7 +183,9 @@ int32_t joins_choose(struct preparation *preparation)
                    ? problem_no_memory(&preparation->problem)
                    : 0;
     if (preparation->has_relays)
-        return refuse(preparation, "run as root, or use isolation: process, which needs no joined networks",
+        return refuse(preparation,
+                      "run as root, or use isolation: process, with which deployments reach each other "
+                      "without joining their networks",
                       json_string_at(wanted, 0), "joining networks requires root");
     json_object *chosen = json_set_new_array(preparation->choices, "joins");
     if (!chosen)

@@ -106,7 +106,8 @@ static int32_t take_claims(const struct local *local, json_object *network, stru
     for (size_t i = 0; i < json_count(blocks); i++) {
         struct block block;
         if (!block_parse(json_string_at(blocks, i), &block))
-            return problem_set(problem, MEMORIES_INTERNAL, "the network's blocks of addresses are damaged");
+            return problem_set(problem, MEMORIES_INTERNAL,
+                               "the stored list of the network's address blocks is damaged");
         if (block_claim(claims, block, local->deployment, problem))
             return problem->code;
     }

@@ -202,8 +202,8 @@ static int32_t choose_isolation(struct preparation *preparation)
     if (preparation->has_relays)
         failed |=
             notes_add(preparation->notes, "config.isolation",
-                      "namespaces without root: the resource usage of nodes and their containers is not limited, and "
-                      "this machine can reach only their TCP ports");
+                      "the nodes run in namespaces without root: the resource usage of nodes and their containers is "
+                      "not limited, and this machine can reach only their TCP ports");
     return failed ? problem_no_memory(&preparation->problem) : 0;
 }
 
@@ -380,7 +380,8 @@ static int32_t check_machine_packages(struct preparation *preparation)
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED,
                 "the root file system for machines lacks these packages: %s", missing);
     problem_cause(&preparation->problem,
-                  "the packages are not in %s, and machines can't reach any other package source", root);
+                  "the packages are not in %s, and nodes with isolation: machine can't reach any other package source",
+                  root);
     nspawn_hint(&preparation->problem, options);
     return preparation->problem.code;
 }

@@ -235,7 +235,8 @@ static void judge_twin(const struct preflight *preflight, struct host *host)
     else
         preflight_add(preflight, host, FINDING_MISTAKE,
                       preflight->provider->are_rented
-                          ? "the driver's list has to give each machine its own `private_address`, or none"
+                          ? "the hosting driver's list of machines must give each machine a different "
+                            "`private_address`, or omit that field"
                           : "list each machine once; if these are two machines, give each its own `address`",
                       "it has the same address as %s, %s", host->twin->ssh, host->address);
 }

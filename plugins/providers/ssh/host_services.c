@@ -142,7 +142,8 @@ int32_t host_services_add(struct memories_call *call, struct linux_node *node, j
     const char *layout = node->layout;
     const char *rules = json_get_string(inputs, "firewall"), *sites = json_get_string(inputs, "sites");
     if (!rules)
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the node's inputs have no firewall rules");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                           "the node resource lacks the input field with its firewall rules");
     node->at_boot = plugin_format(call, HOST_PLACES "samples=" HOST_SAMPLES "\n%s%s%s", layout, layout,
                                   sites ? join_at_boot : "", at_boot, node->at_boot ? node->at_boot : "");
     node->at_removal = plugin_format(call, "(:\n%s\n) || exit\n" HOST_PLACES "%s",

@@ -106,7 +106,8 @@ int32_t provider_metrics(void *instance, struct memories_call *call, const char 
                                        .end_ms = json_get_int(request, "end_ms", 0),
                                        .period_s = json_get_int(request, "period_s", 0) };
     if (question.period_s < 1)
-        return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL, "the period must be at least one second");
+        return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL,
+                           "the period of a metrics query must be at least one second");
     json_object *resources = json_get_array(request, "resources");
     struct login *logins = plugin_allocate(call, (json_count(resources) + 1) * sizeof *logins);
     bool failed = !logins || !question.metrics;

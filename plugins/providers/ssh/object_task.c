@@ -230,7 +230,7 @@ int32_t task_take_answer(struct memories_call *call, struct task *task, const ch
     if (!(*output = parse_answer(*output, end, &answer)))
         return MEMORIES_OK;
     if (!strcmp(answer.outcome, "unknown"))
-        return task_end_unknown(call, task, "the parts that were already uploaded are missing");
+        return task_end_unknown(call, task, "the parts of the object that were already uploaded are missing");
     if (strcmp(answer.outcome, "done") || task->verb == TASK_DELETE)
         return end_with(call, task, answer.outcome);
     if (task->verb == TASK_LIST)

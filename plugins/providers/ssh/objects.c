@@ -212,7 +212,8 @@ int32_t provider_objects(void *instance, struct memories_call *call, const char 
         return MEMORIES_INVALID;
     json_object *operations = json_get_array(request, "operations");
     if (!operations || json_count(operations) > OPERATIONS_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, "operations", NULL, "expected up to %d operations", OPERATIONS_MAX);
+        return plugin_fail(call, MEMORIES_INVALID, "operations", NULL, "expected up to %d object storage operations",
+                           OPERATIONS_MAX);
     struct provider *provider = instance;
     int64_t timeout_ms = json_get_int(request, "timeout_ms", 0);
     struct work work = { .call = call,

@@ -97,7 +97,8 @@ static int32_t refuse_blind_recovery(const struct placement *placement, json_obj
             return plugin_fail(placement->call, MEMORIES_FAILED, host->where,
                                "try again when the host responds; if the host is permanently lost, list another host "
                                "instead",
-                               "%s was not found, and may be on %s", name_of(node), host->ssh);
+                               "node %s was not found, and may be on %s, which can't be checked", name_of(node),
+                               host->ssh);
     }
     return MEMORIES_OK;
 }

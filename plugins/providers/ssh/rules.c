@@ -150,7 +150,8 @@ static int32_t add_rule(struct memories_call *call, struct admissions *lines, js
     return is_valid ? MEMORIES_OK
                     : plugin_fail(call, MEMORIES_INVALID, "config.network.security.rules",
                                   "write ports like 8000 or 8000-8010, and sources like 192.0.2.0/24",
-                                  "the firewall rule %s has an invalid port or source", name ? name : "without a name");
+                                  "the firewall rule %s has an invalid port or source address range",
+                                  name ? name : "without a name");
 }
 
 static void add_nodes(struct buffer *text, json_object *nodes, json_object *places, int family)
@@ -267,7 +268,8 @@ int32_t rules_write(struct memories_call *call, json_object *spec, json_object *
 {
     const char *layout = json_get_string(choices, "layout");
     if (!layout)
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the provider's prepared choices lack the field layout");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                           "the result of the provider's `prepare` callback lacks the field `layout`");
     json_object *rules = json_get_array(json_get(json_get(spec, "network"), "firewall"), "rules");
     AUTO_JSON json_object *listeners = rules_listeners(spec);
     struct buffer text = plugin_buffer(call);

@@ -108,7 +108,7 @@ int32_t sites_write_claim(struct memories_call *call, json_object *spec, json_ob
     if (!is_valid)
         return plugin_fail(call, MEMORIES_INVALID, "config.network",
                            "write names like shop.example.org, and sources like 192.0.2.0/24",
-                           "a site has an invalid name or source");
+                           "a site has an invalid name or source address range");
     *result = text.data;
     return MEMORIES_OK;
 }

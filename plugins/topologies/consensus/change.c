@@ -64,8 +64,8 @@ static int32_t check_staying(const struct change *change)
         if (cluster_find_member(change->cluster, json_get_string(node, "name")))
             return MEMORIES_OK;
     return plugin_fail(change->cluster->call, MEMORIES_CONFLICT, "config.node_specs",
-                       "keep one of the current members in this update, and remove it in the next update",
-                       "the update would remove all current members, and the data would be lost");
+                       "keep one of the current cluster members in this update, and remove it in the next update",
+                       "the update would remove all current members of the etcd cluster, and the data would be lost");
 }
 
 static int32_t check_quota(const struct change *change)

@@ -134,7 +134,8 @@ static int32_t done(const struct cluster *cluster, const struct server_findings 
         failed |= json_set_bool(document, "has_server", true);
     if (servers->has_stand_in)
         failed |= json_set_bool(document, "degraded", true) ||
-                  json_set_string(document, "degraded_reason", "a node runs only a placeholder instead of the server");
+                  json_set_string(document, "degraded_reason",
+                                  "a node runs only a placeholder program instead of the Memories Server");
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "leader_node", cluster->leader->name);
     json_object *followers = json_set_new_array(result, "follower_nodes");

@@ -118,7 +118,7 @@ static int32_t order_reloads(struct cluster *cluster, const struct servers *serv
         if (!copy->is_detached || !copy->lineage)
             continue;
         code = order_reload(cluster, copy->lineage);
-        *waiting = "waiting for the servers to load the current notes from etcd";
+        *waiting = "waiting for the Memories Servers to load the current notes from etcd";
     }
     return code;
 }

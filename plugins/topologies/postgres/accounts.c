@@ -141,8 +141,8 @@ static int32_t check_name(const struct postgres *cluster, json_object *user, enu
     const char *other = is_new ? postgres_find_user(cluster, name, json_get_string(user, "id")) : NULL;
     if (other)
         return plugin_fail(call, MEMORIES_CONFLICT, NULL,
-                           "name that database explicitly to share it, or choose another: uses: "
-                           "[{name: …, database: NAME}]",
+                           "to share that database, name it explicitly; otherwise choose another database name: "
+                           "uses: [{name: …, database: NAME}]",
                            "%s already uses the database %s", other, name);
 
     if (cluster->has_accounts || text_equals(name, COMMON_DATABASE))

@@ -8,7 +8,8 @@ static int32_t act_on_primary(const struct postgres *cluster)
     const char *user =
         json_says(cluster->request, "action", "drop") ? postgres_find_user(cluster, database, NULL) : NULL;
     if (user)
-        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, "delete that deployment first, or change its `uses`",
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
+                           "first delete the deployment that uses the database, or change its `uses`",
                            "%s uses the database %s", user, database);
     if (!cluster->primary)
         return postgres_refuse(cluster, cluster->deployment, "has no primary");
@@ -27,7 +28,8 @@ int32_t postgres_act(struct memories_call *call, const char *request)
 
     const char *token = json_get_string(cluster.request, "token");
     if (!token)
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request does not describe an action");
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL,
+                           "the request to the topology plugin does not describe an action");
     if (json_says(cluster.request, "action", "switchover"))
         return postgres_switch_over(&cluster, token);
 

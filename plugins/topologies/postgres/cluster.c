@@ -26,9 +26,11 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
     cluster->stand_ins = json_get_int(json_get(uses, "passwords"), "stand_ins", 0);
     cluster->deployment = json_get_string(cluster->request, "deployment");
     if (!cluster->deployment || !nodes)
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request lacks its deployment or its nodes");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                           "the request to the topology plugin lacks its deployment or its nodes");
     if (json_count(nodes) > NODES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request has more than %d nodes", NODES_MAX);
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                           "the request to the topology plugin has more than %d nodes", NODES_MAX);
     if (!(cluster->nodes = plugin_allocate(call, (json_count(nodes) + 1) * sizeof *cluster->nodes)))
         return plugin_no_memory(call);
     for (size_t i = 0; i < json_count(nodes); i++) {
@@ -40,7 +42,8 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
         node->is_wanted = json_find(json_get_array(spec, "nodes"), "name", node->name);
         node->is_unannounced = json_get_bool(entry, "unannounced", false);
         if (!node->name || !node->state)
-            return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "a node of the request lacks its name or its state");
+            return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                               "a node of the request to the topology plugin lacks its name or its state");
     }
     return MEMORIES_OK;
 }

@@ -8,7 +8,7 @@
 #define START_MS 20000
 /* One answer that is late must not pass for a cluster that has nobody to hand over to. */
 #define SEARCH_MS 10000
-#define SEARCHING "looking for a primary, and for a standby that can take over"
+#define SEARCHING "looking for a primary, and for a standby that can take over as primary"
 
 /* ---- Without a primary ---- */
 
@@ -109,7 +109,7 @@ static int32_t move_primary(const struct postgres *cluster, json_object *leaving
     else if (!json_has_string(leaving, cluster->primary->name))
         *waiting = successor && !postgres_count_synchronous(cluster) ? "waiting for a synchronous standby" : NULL;
     else if (!successor)
-        *waiting = "waiting for a standby that can take over";
+        *waiting = "waiting for a standby that can take over as primary";
     else
         return postgres_hand_over(cluster, successor, waiting);
     return MEMORIES_OK;
@@ -154,7 +154,7 @@ static int32_t prepare_restart(const struct postgres *cluster, json_object *leav
         return postgres_answer(cluster, waiting_ms < SEARCH_MS && may_take_commits(cluster, leaving) ? SEARCHING : NULL,
                                NULL);
     if (waiting_ms > HAND_OVER_TIMEOUT_MS)
-        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "see the log of patroni",
+        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "see the log of the service patroni",
                            "the handover to a new primary timed out: %s", before);
     int32_t code = move_primary(cluster, leaving, &waiting);
     if (!code && !waiting && !postgres_count_synchronous(cluster))

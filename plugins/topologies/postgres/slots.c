@@ -16,7 +16,8 @@ void postgres_plan_slots(struct spec *spec, json_object *shared)
         spec->failed |= json_set_string(matcher, "type", "logical");
     } else if (!json_get(shared, "slots")) {
         spec_warn(spec, "logical replication slots are refused unless they are listed in postgres.slots, because "
-                        "other slots would not survive a switchover (with defaults: \"1.0\" they are adopted)");
+                        "other slots would not survive a switchover (with defaults: \"1.0\" unlisted slots are "
+                        "adopted and copied to the standbys)");
     }
 }
 
@@ -67,7 +68,7 @@ int32_t postgres_check_slots(const struct postgres *cluster, json_object *wanted
         return MEMORIES_OK;
 
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.defaults",
-                       "first update with defaults: \"1.0\", which adopts the slots, or list the slots in "
-                       "postgres.slots",
+                       "first update with defaults: \"1.0\", which keeps the existing replication slots, or list the "
+                       "slots in postgres.slots",
                        "this update would drop the logical replication slots of %s", cluster->deployment);
 }

@@ -244,7 +244,7 @@ static int add_verdict(const struct postgres *cluster, const char *refusal, json
     if (fault)
         problem = fault;
     if (!problem && !postgres_count_synchronous(cluster))
-        problem = "no standby could take over yet";
+        problem = "no standby could take over yet if the primary failed";
     const char *message = plugin_format(call, "%zu of %zu members are healthy%s%s", healthy, cluster->count,
                                         problem ? "; " : "", problem ? problem : "");
     return set_verdict(document, problem ? "degraded" : "running", message);

@@ -34,7 +34,8 @@ static void warn_of_live_copies(struct spec *spec, json_object *workload, json_o
     bool is_other = !json_get_bool(container, "is_workloads", true) && !json_get(container, "serves_web");
     if (is_live && is_other && json_count(json_get(container, "volumes")))
         spec_warn(spec,
-                  "the volumes of %s are backed up while it runs; if they hold a database, let a job write a dump",
+                  "the volumes of %s are backed up while it runs; if the volumes contain a database, add a scheduled "
+                  "job that writes a dump",
                   json_get_string(service, "name"));
 }
 

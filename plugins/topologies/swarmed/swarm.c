@@ -201,7 +201,8 @@ static int32_t read_node(struct swarm *swarm, struct swarm_node *node, json_obje
     node->state = json_get_string(from, "state");
     node->is_unseen = json_get_bool(from, "unseen", false);
     if (!node->name || !node->state)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has a node without name or state");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the request to the topology plugin contains a node without a name or a state");
     node->private_address = json_get_string_or(outputs, "private_address", address);
     if (!address)
         return MEMORIES_OK;

@@ -34,7 +34,8 @@ static int32_t read_member(struct cluster *cluster, struct member *member, json_
     member->name = json_get_string(node, "name");
     member->state = json_get_string(node, "state");
     if (!member->name || !member->state)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request contains a node without a name or state");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the request to the topology plugin contains a node without a name or state");
     if (!address)
         return MEMORIES_OK;
     member->address = address;

@@ -104,8 +104,8 @@ static struct pixel place_of(const struct blocks *blocks, size_t block)
 static int refuse_box(const struct geotiff *geotiff, struct problem *problem)
 {
     return problem_set(problem, 400, "window_too_large",
-                       "this box needs more than %d MiB of the pixels of %s; request a smaller box", UNPACKED_MIB_MAX,
-                       url_shown(geotiff->file.url).text);
+                       "this bounding box needs more than %d MiB of the pixels of %s; request a smaller box",
+                       UNPACKED_MIB_MAX, url_shown(geotiff->file.url).text);
 }
 
 static bool is_in_block(const struct blocks *blocks, struct pixel corner, struct pixel pixel)

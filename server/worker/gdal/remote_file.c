@@ -86,8 +86,8 @@ static int add_piece(struct remote_file *file, size_t index, struct byte_range r
     struct problem *problem = &allowance->problem;
     if (range.count > allowance->left_bytes || file->piece_count == PIECES_MAX)
         return problem_set(problem, 400, "window_too_large",
-                           "this box needs more than %d MiB or %d ranges of %s and the scene's other files; request "
-                           "a smaller box",
+                           "this bounding box needs more than %d MiB or %d ranges of %s and the scene's other files; "
+                           "request a smaller box",
                            (int)(SOURCE_BYTES_MAX >> 20), PIECES_MAX, url_shown(file->url).text);
     AUTO_FETCH struct fetch fetch = {
         .reach = allowance->reach,

@@ -144,7 +144,8 @@ static int check_mark(struct request *request, const struct json_member *member,
     if (expected && !strcmp(expected, mark.data))
         return 0;
     problem_set(&request->problem, 409, "model_changed",
-                "the model \"%s\" now produces the vectors \"%s\"; read /v1/models again", model->name, mark.data);
+                "the model \"%s\" now produces vectors with the identifier \"%s\"; read /v1/models again", model->name,
+                mark.data);
     return problem_within(&request->problem, "vectors");
 }
 

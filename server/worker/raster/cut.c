@@ -47,7 +47,10 @@ static int open_conversion(struct conversion *conversion, const struct grid *fro
     CPLErrorReset();
     if (conversion_open(conversion, from, to))
         return 0;
-    return dataset_explain(NULL, "the reference system of a file of the scene can't be converted", problem);
+    return dataset_explain(NULL,
+                           "the coordinate reference system of one of the satellite scene's files can't be "
+                           "converted",
+                           problem);
 }
 
 /* What becomes of a lattice over an extent. */
@@ -199,7 +202,7 @@ static struct window shrink(struct window part, const bool *is_wanted, int strid
 static int refuse_size(int64_t count, struct problem *problem)
 {
     problem_set(problem, 400, "window_too_large",
-                "the box covers about %.1f million pixels of the scene, but a value is limited to 1024 x 1024; "
+                "the box covers about %.1f million pixels of the scene, but a measurement is limited to 1024 x 1024; "
                 "request a smaller box, or a picture",
                 (double)count / 1e6);
     return problem_within(problem, "bbox");
@@ -307,8 +310,8 @@ static int add_tiles(struct cut *cut, const struct sheet *sheet, struct problem 
         struct window part = shrink(tile, flags_at(sheet, tile.column, tile.row), sheet->window.width);
         if ((int64_t)cut->count + area_of(part) > CUT_PIXELS_MAX)
             return problem_set(problem, 400, "window_too_large",
-                               "the outline spreads over more than 2 million pixels of the scene; request a smaller "
-                               "area, or a picture");
+                               "the area's outline spreads over more than 2 million pixels of the scene; request a "
+                               "smaller area, or a picture");
         if (area_of(part))
             cut->parts[cut->part_count++] = part;
         for (int row = part.row; row < part.row + part.height; row++, cut->count += (size_t)part.width)
@@ -325,7 +328,7 @@ static int add_sheets(struct cut *cut, const struct stencil *stencil, int64_t de
     for (sheet->window = (struct window){ 0 }; next_square(stencil->window, SHEET_SIDE, &sheet->window);) {
         if (clock_monotonic_ms() > deadline_ms)
             return problem_set(problem, 504, "timeout",
-                               "the outline was not rasterized in time; request a smaller area");
+                               "the area's outline was not rasterized in time; request a smaller area");
         if (stencil_rasterize(stencil, sheet->window, sheet->is_inside, problem) || add_tiles(cut, sheet, problem))
             return problem->status;
     }

@@ -55,7 +55,8 @@ int outline_read(const char *place, struct arena *arena, const struct outline **
     size_t count = place_vertices(place, NULL);
     if (count > OUTLINE_VERTICES_MAX)
         return problem_invalid(problem, NULL,
-                               "the outline has %zu positions, but the limit is %d; reduce them with ogr2ogr -simplify",
+                               "the area's outline has %zu positions, but the limit is %d; reduce them with ogr2ogr "
+                               "-simplify",
                                count, OUTLINE_VERTICES_MAX);
     struct outline *outline = arena_take(arena, 1, sizeof *outline);
     struct vertex *vertices = arena_take(arena, count, sizeof *vertices);

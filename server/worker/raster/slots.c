@@ -50,7 +50,8 @@ int slots_take(struct slots *slots, int64_t deadline_ms, struct problem *problem
         has_slot = wait_in_queue(slots, deadline_ms);
     pthread_mutex_unlock(&slots->mutex);
     return has_slot ? 0
-                    : problem_set(problem, 503, "busy", "the worker is busy with other requests for scenes; try again");
+                    : problem_set(problem, 503, "busy",
+                                  "the worker is busy with other requests for satellite scenes; try again");
 }
 
 void slots_give_back(struct slots *slots)

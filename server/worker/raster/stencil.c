@@ -213,6 +213,6 @@ int stencil_rasterize(const struct stencil *stencil, struct window window, bool 
         GDALRasterizeGeometries(flags, 1, &band, 1, &parts, into_window, &window, &inside, options, NULL, NULL) ||
         GDALRasterIO(GDALGetRasterBand(flags, band), GF_Read, 0, 0, width, height, is_inside, width, height, GDT_Byte,
                      0, 0))
-        return dataset_explain(NULL, "can't rasterize the outline", problem);
+        return dataset_explain(NULL, "can't rasterize the area's outline", problem);
     return 0;
 }

@@ -36,8 +36,8 @@ int kinds_find(const char *name, const struct source_kind **kind, struct problem
 static int refuse(struct problem *problem)
 {
     return problem_set(problem, 501, "no_gdal",
-                       "this worker is built without GDAL, which sources need: apt-get install libgdal-dev, build and "
-                       "install memories again, and deploy with that");
+                       "this worker is built without GDAL, which sources need: apt-get install libgdal-dev, build "
+                       "and install memories again, and deploy with the new installation");
 }
 
 static int open_nothing(const struct source_settings *settings, const struct source_surroundings *surroundings,

@@ -139,7 +139,8 @@ static int find_feature(const struct sources *sources, struct request *request, 
     const struct source *source = find_source(sources, name, (size_t)(slash - name));
     if (!source || !source->kind->find_place)
         return problem_set(&request->problem, 404, "not_found",
-                           "\"%.100s\" does not begin with a source of the kind vector; /v1/sources lists them", name);
+                           "\"%.100s\" does not begin with a source of the kind vector; /v1/sources lists the sources",
+                           name);
     return source->kind->find_place(source->state, request, slash + 1, place);
 }
 
@@ -160,7 +161,7 @@ static int answer_value(const struct sources *sources, const struct source *sour
     const char *place = NULL;
     if (!!feature + !!memory + !!request_parameter(request, "bbox") > 1)
         return problem_invalid(&request->problem, feature ? "feature" : "memory",
-                               "a value is computed for one place; give only one of bbox, feature and memory");
+                               "a measurement is computed for one place; give only one of bbox, feature and memory");
     if (feature && find_feature(sources, request, feature, &place))
         return problem_within(&request->problem, "feature");
     if (memory && read_note_place(request, &place))
@@ -174,7 +175,8 @@ int sources_answer(struct sources *sources, struct request *request)
     const char *name = request->argument, *rest = strchrnul(name, '/');
     const struct source *source = find_source(sources, name, (size_t)(rest - name));
     if (!source)
-        return problem_set(&request->problem, 404, "not_found", "there is no source \"%.*s\"; /v1/sources lists them",
+        return problem_set(&request->problem, 404, "not_found",
+                           "there is no source \"%.*s\"; /v1/sources lists the sources",
                            (int)(rest - name < 64 ? rest - name : 64), name);
     const struct source_kind *kind = source->kind;
     bool is_item = !strncmp(rest, ITEM_PATH, strlen(ITEM_PATH)) && rest[strlen(ITEM_PATH)];

@@ -63,7 +63,7 @@ static int read_measure(json_object *entry, struct recipe *recipe, struct measur
     while (formula < ARRAY_COUNT(formulas) && !(name && !strcmp(name, formulas[formula].name)))
         formula++;
     if (formula == ARRAY_COUNT(formulas))
-        return problem_invalid(problem, "formula", "give one of band, normalized_difference and color");
+        return problem_invalid(problem, "formula", "give one of the formulas band, normalized_difference and color");
     measure->formula = (enum formula)formula;
     measure->band_count = formulas[formula].band_count;
 
@@ -118,11 +118,15 @@ static int read_mask(json_object *mask, struct recipe *recipe, struct problem *p
         return 0;
     json_object *classes = json_get(mask, "classes"), *bits = json_get(mask, "bits");
     if (!classes == !bits)
-        return problem_invalid(problem, "mask", "give an asset with either classes or bits; or false for no mask");
+        return problem_invalid(problem, "mask",
+                               "set the mask to an `asset` with either `classes` or `bits`, or to false for no "
+                               "mask");
     if (classes && !(recipe->mask.clear_classes = set_of(classes, CLASS_MAX)))
-        return problem_invalid(problem, "mask.classes", "list the clear classes, each from 0 to %d", CLASS_MAX);
+        return problem_invalid(problem, "mask.classes",
+                               "list the mask classes that mark clear (usable) pixels, each from 0 to %d", CLASS_MAX);
     if (bits && !(recipe->mask.bad_bits = (uint32_t)set_of(bits, BIT_MAX)))
-        return problem_invalid(problem, "mask.bits", "list the bits of pixels that are not clear, each from 0 to %d",
+        return problem_invalid(problem, "mask.bits",
+                               "list the mask bits that mark pixels as not clear (unusable), each from 0 to %d",
                                BIT_MAX);
     recipe->has_mask = true;
     return read_band(json_get(mask, "asset"), "mask.asset", recipe, &recipe->mask_band, problem);
@@ -151,7 +155,8 @@ static int read_numbers(json_object *entry, struct recipe *recipe, struct proble
     if (recipe->cloud_cover_max < 0 || recipe->cloud_cover_max > 100)
         return problem_invalid(problem, "cloud_cover_max", "give a percentage from 0 to 100");
     if (timeout_s < 1 || timeout_s * MS_PER_S > SOURCE_TIMEOUT_MS)
-        return problem_invalid(problem, "timeout_s", "give seconds from 1 to %d", SOURCE_TIMEOUT_MS / MS_PER_S);
+        return problem_invalid(problem, "timeout_s", "give a number of seconds from 1 to %d",
+                               SOURCE_TIMEOUT_MS / MS_PER_S);
     recipe->timeout_ms = isnan(timeout_s) ? SOURCE_TIMEOUT_MS : (int64_t)(timeout_s * MS_PER_S);
     return 0;
 }

@@ -52,7 +52,8 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
     const char *name = request_parameter(request, "measure");
     if (!recipe->measure_count)
         return problem_invalid(&request->problem, "measure",
-                               "this source only lists scenes; give it a preset or measures in the configuration");
+                               "this source only lists scenes; to compute measurements, give it a preset or measures "
+                               "in the configuration");
     order->measure = name ? recipe_find_measure(recipe, name) : &recipe->measures[0];
     if (!order->measure)
         return unknown_measure(recipe, name, &request->problem);
@@ -71,7 +72,7 @@ static int read_place(struct request *request, const char *place, struct order *
     order->outline_from = !place ? NULL : request_parameter(request, "feature") ? "feature" : "memory";
     if (!place && !question->has_box)
         return problem_invalid(&request->problem, "bbox",
-                               "a value needs a place: bbox=west,south,east,north, bbox=longitude,latitude, "
+                               "a measurement needs a place: bbox=west,south,east,north, bbox=longitude,latitude, "
                                "feature=SOURCE/ID or memory=ID");
     if (!place)
         return 0;

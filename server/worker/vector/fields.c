@@ -280,7 +280,7 @@ int field_parse_value(const struct field *field, const char *text, struct buffer
 {
     switch (field->type) {
     case FIELD_ARRAY:
-        return problem_invalid(problem, NULL, "this field holds arrays; filter by one that holds single values");
+        return problem_invalid(problem, NULL, "this field holds arrays; filter by a field that holds single values");
     case FIELD_BOOLEAN:
     case FIELD_INTEGER:
     case FIELD_INTEGER64:

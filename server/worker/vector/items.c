@@ -76,7 +76,8 @@ static int read_own(struct page *page, const struct parameter *parameter, struct
         return period_parse(value, &(struct period){ 0 }, problem);
     if (!strcmp(name, "after")) {
         if (!parse_id(value, &walk->first_id) || walk->first_id == INT64_MAX)
-            return problem_invalid(problem, NULL, "\"%.60s\" is not a feature's id; follow the link `next`", value);
+            return problem_invalid(
+                problem, NULL, "\"%.60s\" is not a feature's id; to get the next page, follow the link `next`", value);
         walk->first_id++;
     }
     if (!strcmp(name, "skipGeometry") && !(page->skips_geometry = !strcmp(value, "true")) && strcmp(value, "false"))

@@ -30,7 +30,7 @@ static int open_download(struct source *source, const struct source_settings *se
     json_object *given = json_get(settings->entry, "refresh_s");
     int64_t refresh_s = given ? json_get_int(settings->entry, "refresh_s", 0) : REFRESH_DEFAULT_S;
     if (refresh_s < 1 || refresh_s > REFRESH_MAX_S)
-        return problem_invalid(problem, "refresh_s", "expected seconds from 1 to %d", REFRESH_MAX_S);
+        return problem_invalid(problem, "refresh_s", "expected a number of seconds from 1 to %d", REFRESH_MAX_S);
     return download_open(settings, choice, refresh_s, &source->download, problem);
 }
 

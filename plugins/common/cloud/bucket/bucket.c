@@ -202,7 +202,8 @@ int32_t bucket_slot(void *instance, struct memories_call *call, const char *requ
     if (!document)
         return MEMORIES_INTERNAL;
     if (!cloud->bucket.name)
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the provider was opened without a storage location");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                           "the object storage provider was opened without a storage location");
     int64_t timeout_ms = json_get_int(document, "timeout_ms", 0);
     const struct bucket_call bucket = {
         .cloud = cloud,

@@ -70,7 +70,9 @@ int32_t lowering_run(void *instance, struct memories_call *call, const char *req
     struct lowering lowering = begin(call, json_get_string(document, "deployment"), json_get_object(document, "spec"),
                                      json_get_object(document, "choices"), json_set_new_array(result, "resources"));
     if (!lowering.deployment || !lowering.resources.home)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the lower request lacks the field deployment or home");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the request to the provider's `lower` callback lacks the field `deployment` or "
+                           "`home`");
     lowering.config = cloud->config;
     int32_t code = place_nodes(&lowering, cloud->ops->disks);
     if (code)

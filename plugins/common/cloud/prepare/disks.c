@@ -210,8 +210,8 @@ static void choose_disk(struct preparation *preparation, struct demand *demand, 
         preparation_note(
             preparation, preparation_where(preparation, demand),
             "the node's data stays on the machine's boot disk, and is lost with the machine, until the node is "
-            "replaced: create a backup, run `memories heal %s --node %s`, and then restore any data that no other "
-            "node has",
+            "replaced: to move the data to a separate disk, create a backup, run `memories heal %s --node %s`, and "
+            "then restore any data that no other node has",
             json_get_string(preparation->request, "deployment"), demand->name);
     else if (demand->has_data_disk && !json_get_bool(storage, "keep_data", true))
         preparation_note(preparation, preparation_where(preparation, demand),

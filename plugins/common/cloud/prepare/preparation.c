@@ -56,7 +56,8 @@ static int32_t complete_nodes(struct memories_call *call, json_object *spec)
             continue;
         if (!first)
             return plugin_fail(call, MEMORIES_INVALID, NULL,
-                               "on a cloud provider, the topology's plan must contain `network.subnets`",
+                               "on a cloud provider, the deployment specification that the topology generates must "
+                               "contain `network.subnets`",
                                "the network has no subnet for the node %s", json_get_string(node, "name"));
         if (json_set(node, "subnet", json_ref(first)))
             return plugin_no_memory(call);

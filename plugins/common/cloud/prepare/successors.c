@@ -118,7 +118,7 @@ static int32_t check_disk(struct preparation *preparation, json_object *question
                            "the disk %s is attached, but not as the data disk of %s", given, node);
     if (is_taken(json_get(preparation->result, "disks"), disk))
         return plugin_fail(call, MEMORIES_INVALID, where, "give each node a disk of its own",
-                           "the disk %s is assigned to two nodes", given);
+                           "the disk %s is assigned to two nodes as their data disk", given);
     return MEMORIES_OK;
 }
 

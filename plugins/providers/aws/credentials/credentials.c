@@ -37,7 +37,8 @@ bool credentials_take(struct memories_call *call, json_object *document, const s
 
 static int32_t half_a_pair(struct memories_call *call, const char *where, const char *there, const char *missing)
 {
-    return plugin_fail(call, MEMORIES_DENIED, where, "set both, or neither", "%s is set without %s", there, missing);
+    return plugin_fail(call, MEMORIES_DENIED, where, "set both values, or neither", "%s is set without %s", there,
+                       missing);
 }
 
 static int32_t from_environment(const struct credential_search *search, struct credentials *found)
@@ -183,7 +184,8 @@ static int32_t find_source_profiles(struct credential_search *search, const char
         next = credential_setting(search, "source_profile");
         if (!next == !other)
             return wrong_profile(search, search->profile,
-                                 "set exactly one of the two; it provides the credentials that assume the role",
+                                 "set exactly one of the two; the chosen setting provides the credentials that "
+                                 "assume the role",
                                  next ? "has both source_profile and credential_source"
                                       : "has role_arn and neither source_profile nor credential_source");
         if (other)

@@ -96,17 +96,18 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
     const char *id = json_get_string(seen, "subnetId"), *zone = json_get_string(seen, "availabilityZone");
     const char *before = json_get_string(json_find(earlier_subnets(preparation), "zone", zone), "id");
     if (!text_equals(json_get_string(seen, "vpcId"), vpc))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "choose subnets of that VPC",
-                           "%s is not in %s, the VPC of subnet_ids", id, vpc);
+        return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
+                           "choose subnets in the same VPC as subnet_ids", "%s is not in %s, the VPC of subnet_ids", id,
+                           vpc);
     if (json_find(chosen, "zone", zone))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "name one subnet for each zone",
+        return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "list only one subnet for each zone",
                            "two of the subnets are in %s", zone);
     bool was_internal = json_get_bool(balancers_earlier(preparation), "internal", false);
     if (before && strcmp(before, id) != 0 && was_internal == balancers_is_internal(preparation))
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
-            "keep that subnet, or remove network.load_balancer and add it again, which changes the load balancer's "
-            "address",
+            "keep the load balancer's current subnet, or remove network.load_balancer and add it again, which "
+            "changes the load balancer's address",
             "the load balancer is in %s, and can't move to another subnet of %s", before, zone);
     preparation->failed |= json_add_object(chosen, JSON_TEXT("id", id), JSON_TEXT("zone", zone),
                                            JSON_TEXT("cidr", json_get_string(seen, "cidrBlock")));
@@ -138,7 +139,8 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
     if (!balancers_is_internal(preparation) && !preparation_has_public_nodes(preparation))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.load_balancer",
                            "name subnets with a route to an internet gateway in " SUBNETS_KEY ", or set internal: true",
-                           "a public load balancer needs public subnets, and subnet_ids are for private nodes");
+                           "a public load balancer needs public subnets, but the subnets in subnet_ids are used for "
+                           "nodes without public addresses");
     preparation->failed |= json_add_all(chosen, earlier_subnets(preparation));
     json_each_string(ids, id) {
         json_object *subnet = json_find(subnets, "id", id);

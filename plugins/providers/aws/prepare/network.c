@@ -334,12 +334,12 @@ static int32_t check_existing(struct preparation *preparation)
                                "the subnets are not all in one VPC");
     if (wanted && vpc && strcmp(wanted, vpc) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id", "correct vpc_id, or remove it",
-                           "the subnets are in %s", vpc);
+                           "the subnets are in %s, which is not the VPC given in vpc_id", vpc);
     json_each_while(questions_items(questions_of(preparation), ASK_GROUPS), group, vpc)
         if (strcmp(json_get_string(group, "vpcId"), vpc) != 0)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
-                               "choose security groups of that VPC", "%s is not in %s, the VPC of the subnets",
-                               json_get_string(group, "groupId"), vpc);
+                               "choose security groups in the same VPC as the subnets",
+                               "%s is not in %s, the VPC of the subnets", json_get_string(group, "groupId"), vpc);
     return MEMORIES_OK;
 }
 

@@ -57,7 +57,7 @@ static const struct preparation_terms terms = {
     .hosts_kept_first = AWS_HOSTS_KEPT_FIRST,
     .hosts_kept_last = AWS_HOSTS_KEPT_LAST,
     .region_hint = "add `region: us-west-2` or another to the configuration, or set AWS_REGION",
-    .region_missing = "set it in the configuration, in AWS_REGION or in the AWS profile",
+    .region_missing = "set the region in the configuration, in AWS_REGION or in the AWS profile",
     .disks = &aws_disks,
     .image_key = "id",
     .region_of_zone = aws_region_of_zone,
@@ -145,7 +145,8 @@ static int32_t judge_marks(struct preparation *preparation)
         return code;
     return plugin_fail(preparation->call, MEMORIES_CONFLICT, preparation->cloud->deployment,
                        "run the command again: the new deployment gets another id",
-                       "a deployment %s, created elsewhere, already exists in this account: %s %s has its tag",
+                       "a deployment %s, created elsewhere, already exists in this account: %s %s is tagged with "
+                       "that deployment id",
                        preparation->cloud->deployment, json_get_string(marked, "resourceType"),
                        json_get_string(marked, "resourceId"));
 }

@@ -127,7 +127,7 @@ static void register_provider(struct memories_call *call, const struct azure_set
         reply->error.code = MEMORIES_THROTTLED; /* it will be registered within minutes, so the core goes on trying */
         reply->error.retry_after_ms = REGISTERING_MS;
         reply->error.message = plugin_format(call, "%s is being registered in the subscription", name);
-        reply->error.hint = "wait a few minutes, and try again";
+        reply->error.hint = "wait a few minutes for the registration to finish, and try again";
         if (!reply->error.message)
             reply->error = rest_out_of_memory();
     }

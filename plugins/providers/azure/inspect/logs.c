@@ -144,7 +144,7 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
         return NULL;
     }
     if (json_get_object(reply.document, "error"))
-        plugin_log(reading->call, MEMORIES_LOG_WARNING, "Log Analytics returned only a part of the lines");
+        plugin_log(reading->call, MEMORIES_LOG_WARNING, "Log Analytics returned only some of the requested log lines");
     json_object *table = json_at(json_get_array(reply.document, "tables"), 0);
     return events_of(reading, json_get_array(table, "rows"));
 }

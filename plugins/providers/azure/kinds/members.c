@@ -60,7 +60,7 @@ static void fail_without_pool(const struct step *step, const struct member *memb
         .size = sizeof error,
         .code = MEMORIES_NOT_FOUND,
         .message = "Azure shows no load balancer with the backend pool \"" POOL_NAME "\"",
-        .hint = "delete the remains of the load balancer; then `memories update` recreates it",
+        .hint = "delete the remaining resources of the load balancer; then `memories update` recreates it",
     };
     object_fail_unsettled(step->objects, member->object, &error);
 }

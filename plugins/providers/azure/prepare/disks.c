@@ -76,7 +76,7 @@ static int32_t check_change(struct preparation *preparation, const struct demand
     if (json_get_bool(demand->earlier, "converted", false) && is_same_id(present, azure_disks.fast) &&
         azure_disk_is_convertible(type))
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "keep the type, or restore a backup into a new deployment",
+                           "keep the current disk type, or restore a backup into a new deployment",
                            "Azure can't convert a disk of type %s to %s", present, type);
     if (azure_disk_is_convertible(present) && is_same_id(type, azure_disks.fast) &&
         !disk_type_is_sold(preparation, azure_disks.fast, demand->chosen_zone))

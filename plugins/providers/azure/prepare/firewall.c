@@ -37,7 +37,7 @@ static int32_t check_rename(struct preparation *preparation)
     for (size_t i = 0; json_get(preparation->cloud->config, "subnet_id") && i < preparation->count; i++)
         if (preparation->demands[i].earlier && !preparation->demands[i].has_address)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.firewall_name",
-                               "keep the name, or create a new deployment",
+                               "keep the security group's current name, or create a new deployment",
                                "in an existing subnet, the node %s can't get a security group with another name",
                                preparation->demands[i].name);
     return MEMORIES_OK;

@@ -132,11 +132,13 @@ static void read_parts(struct memories_call *call, const struct memories_http_re
     const char *delimiter = whole->body_bytes ? delimiter_of(call, whole) : NULL;
     struct part part = { .start = delimiter ? strstr(whole->body, delimiter) : NULL };
     for (size_t i = 0; i < count; i++)
-        responses[i] =
-            (struct memories_http_response){ .size = whole->size,
-                                             .error_code = MEMORIES_TRANSIENT,
-                                             .error = "the request is missing from the response to its batch",
-                                             .sent = 1 };
+        responses[i] = (struct memories_http_response){
+            .size = whole->size,
+            .error_code = MEMORIES_TRANSIENT,
+            .error = "the request is missing from the response to its batch of Google Cloud API "
+                     "requests",
+            .sent = 1
+        };
     while (part.start && next_part(whole, delimiter, &part)) {
         const char *head_end = skip_head(&part, part.start);
         size_t number = head_end ? number_of(&part, head_end, count) : count;

@@ -19,10 +19,13 @@ const char *credential_member(const struct credential_search *search, json_objec
 int32_t credential_wrong_url(const struct credential_search *search, const char *name, const char *url,
                              const char *wanted)
 {
-    return plugin_fail(
-        search->call, MEMORIES_DENIED, search->where,
-        plugin_format(search->call, "ask the provider of the credentials file; the expected value is %s", wanted),
-        "%s in %s is %s, which is not a trusted address for sending credentials", name, search->where, url);
+    return plugin_fail(search->call, MEMORIES_DENIED, search->where,
+                       plugin_format(search->call,
+                                     "ask the issuer of the credentials file about this address; the expected value "
+                                     "is %s",
+                                     wanted),
+                       "%s in %s is %s, which is not a trusted address for sending credentials", name, search->where,
+                       url);
 }
 
 /* As Google's libraries have it: the file's universe has to be the one that is configured. */
@@ -67,6 +70,6 @@ int32_t credentials_from_document(const struct credential_search *search, json_o
         return code || !quota_project || found->quota_project ? code : plugin_no_memory(search->call);
     }
     return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
-                       "run: gcloud auth application-default login; or use the key of a service account",
+                       "run: gcloud auth application-default login; or use a service account key",
                        "memories can't use credentials of the type %s, as in %s", type, search->where);
 }

@@ -78,7 +78,9 @@ int32_t balancer_choose(struct preparation *preparation)
     if (!wanted)
         return 0;
     if (!block_parse(json_string_at(json_get_array(preparation->choices, "blocks"), 0), &block))
-        return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of addresses");
+        return problem_set(problem, MEMORIES_INTERNAL,
+                           "the local network has no address block from which to assign the load balancer's "
+                           "address");
     const char *address = ADDRESS_TEXT(block.address + LOCAL_BALANCER_HOST);
     bool is_inherited = json_get(preparation->choices, "inherited"); /* the predecessor's balancer still listens */
     if (balancer_check_program(problem) ||

@@ -17,7 +17,8 @@ static json_object *inputs_of(const struct memories_operation *operation, struct
     AUTO_JSON json_object *inputs = json_tokener_parse(operation->inputs ? operation->inputs : "");
     if (json_get_string(inputs, "address"))
         return STEAL(inputs);
-    problem_set(problem, MEMORIES_INTERNAL, "\"%s\" has no address among its inputs", operation->key);
+    problem_set(problem, MEMORIES_INTERNAL, "the load balancer resource \"%s\" lacks the input field `address`",
+                operation->key);
     return NULL;
 }
 

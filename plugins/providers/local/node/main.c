@@ -219,7 +219,8 @@ static int32_t become_alive(const struct launch *launch, bool *running, struct p
             return failed;
         if (clock_monotonic_ms() > deadline_ms)
             return problem_set(error, MEMORIES_BUSY,
-                               "%s/" NODE_LOCK_FILE " is locked by a process that is not a supervisor", launch->path);
+                               "%s/" NODE_LOCK_FILE " is locked by a process that is not a node supervisor",
+                               launch->path);
     }
     return MEMORIES_OK;
 }

@@ -65,7 +65,7 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
     }
     close(output[0]);
     job->result = problem_set_errno(&job->error, number, "can't run %s", program);
-    problem_hint(&job->error, "the program is part of memories: install it, or set MEMORIES_LIBEXEC_DIR to its "
+    problem_hint(&job->error, "this program is part of memories: install it, or set MEMORIES_LIBEXEC_DIR to its "
                               "directory");
     return false;
 }

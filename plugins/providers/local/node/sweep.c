@@ -186,7 +186,10 @@ int32_t sweep_cgroup(int lock, int64_t deadline_ms, struct problem *error)
         if (failed)
             return failed;
     }
-    return ftruncate(lock, 0) ? problem_set_errno(error, errno, "can't clear the node's record") : MEMORIES_OK;
+    return ftruncate(lock, 0)
+               ? problem_set_errno(error, errno,
+                                   "can't clear the supervisor's process information in the node's lock file")
+               : MEMORIES_OK;
 }
 
 int32_t sweep_node(int lock, const char *directory, int64_t deadline_ms, struct problem *error)

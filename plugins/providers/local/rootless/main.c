@@ -98,7 +98,8 @@ static int32_t write_record(int lock, pid_t pid, struct problem *error)
 {
     const struct node_record record = { .pid = pid, .start_time = process_start_time(pid) };
     return node_record_write(lock, &record)
-               ? problem_set_errno(error, errno, "can't write the record of the process that holds the namespaces")
+               ? problem_set_errno(error, errno,
+                                   "can't write the file that identifies the process that holds the namespaces")
                : MEMORIES_OK;
 }
 

@@ -88,7 +88,7 @@ static int take_piece(struct download *download, const char *text)
     size_t length = strlen(text), count;
     AUTO_FREE unsigned char *bytes = malloc(BASE64_COUNT_MAX(length) + 1);
     if (!bytes || !base64_decode(bytes, &count, text, length, BASE64_SPARE_BITS))
-        return stop(download, bytes ? "a chunk is not valid base64" : "out of memory");
+        return stop(download, bytes ? "a chunk of the snapshot is not valid base64" : "out of memory");
     return take_bytes(download, bytes, count);
 }
 
@@ -109,7 +109,7 @@ static int append(struct download *download, const char *bytes, size_t count)
 {
     size_t needed = download->length + count + 1;
     if (needed > LINE_BYTES_MAX)
-        return stop(download, "a chunk is longer than any that etcd sends");
+        return stop(download, "a chunk of the snapshot is longer than any that etcd sends");
     if (!ARRAY_RESERVE(download->line, download->room, needed))
         return stop(download, "out of memory");
     memcpy(download->line + download->length, bytes, count);

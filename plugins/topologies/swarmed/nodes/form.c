@@ -397,7 +397,7 @@ static int32_t correct(struct swarm *swarm)
         if (!swarm->waiting && (other_role || was_leaving))
             swarm_wait(swarm, other_role ? "%s becomes a %s" : "%s is active again", node->name, node->role);
         else if (!swarm->waiting)
-            swarm_wait(swarm, "labelling the nodes for the gateways");
+            swarm_wait(swarm, "setting the node labels that determine where the gateways run");
         const struct node_change change = { .listed = node->listed,
                                             .role = other_role ? node->role : NULL,
                                             .availability = was_leaving ? "active" : NULL,

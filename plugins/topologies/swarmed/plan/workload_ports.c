@@ -25,11 +25,14 @@ static int32_t check_health(const struct workload *workload)
                            "expected a port to check, found none");
     if (json_get_int(health, "port", port) != port)
         return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".port", "remove the key",
-                           "the gateways of a swarm can check only the first port of workload.ports, which is %d",
+                           "the gateways of a swarm can run health checks only on the first port of workload.ports, "
+                           "which is %d",
                            port);
     if (path && !gateway_can_check(path))
-        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".path", "choose a short and plain path, such as /up",
-                           "the gateways can't request this path, which is too long or has unusual characters");
+        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".path",
+                           "choose a short path without special characters, such as /up",
+                           "the gateways can't request this health check path, which is too long or has unusual "
+                           "characters");
     return MEMORIES_OK;
 }
 

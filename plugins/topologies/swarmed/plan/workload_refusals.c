@@ -19,19 +19,19 @@ static const struct refusal of_workload[] = {
       "data of a standalone deployment named shop to that database, make the same change in its file and run: "
       "memories update shop FILE. A swarm with another name can then reach the data with uses: "
       "[{name: db, database: shop}]" },
-    { "database_url", "a swarm reaches the database of `uses` only by TCP", "remove the key" },
+    { "database_url", "a swarm reaches a database listed in `uses` only by TCP", "remove the key" },
     { "cache", "a swarm does not run a cache for its workload",
       "add the service cache: {image: \"redis:7\", volumes: [\"cache:/data\"]}, and the variable "
       "REDIS_URL: redis://cache:6379" },
-    { "commands", "the programs of a swarm run in containers, which these commands would not change",
-      "move the commands to the Dockerfile, build.command or release" },
+    { "commands", "the programs of a swarm run in containers, so commands that run on the node would not affect them",
+      "move the commands to the Dockerfile, build.command or workload.release" },
     { "backup", "a swarm runs no commands before or after a backup: it stops the services that have volumes instead",
-      "remove the key, or write a dump with a job" },
+      "remove the key, or write a dump with a scheduled job" },
 };
 
 static const struct refusal of_program[] = {
     { "user", "the programs of a swarm run as their image's user, not under an account of the node",
-      "remove the key; image_user replaces the USER of an image" },
+      "remove the key; to set the user, use image_user, which replaces the USER of an image" },
     { "start_delay_ms", "Docker starts a task immediately, and does not support a delay",
       "remove the key, or make the program wait" },
     { "depends_on", "Docker starts the services of a swarm in no particular order",
@@ -65,7 +65,7 @@ int32_t refuse_workload_keys(struct spec *spec, json_object *asked)
 
     if (!json_get_bool(json_get(spec->config, "update"), "overlap", true))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "remove the key",
-                           "a swarm replaces tasks one at a time, so two versions run at once");
+                           "a swarm replaces tasks one at a time, so two versions run at once during every update");
 
     bool is_recipe = json_get(asked, "directory") && !images_has_own(asked);
     if (json_count(json_get(asked, "packages")) && !is_recipe)

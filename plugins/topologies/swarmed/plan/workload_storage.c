@@ -60,8 +60,10 @@ static int32_t add_file(const struct workload *workload, json_object *entry, jso
 
     const char *place = json_get_string(file, "path");
     if (*place != '/' || text_begins_with(place, WORKLOAD_DATA "/"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, FILES_KEY, "use a path below %c",
-                           "a swarm mounts each file read-only, at an absolute path outside of %%d; found \"%s\"",
+        return plugin_fail(spec->call, MEMORIES_INVALID, FILES_KEY,
+                           "use a path below %c (the node's configuration directory)",
+                           "a swarm mounts each file read-only, at an absolute path outside of the data directory "
+                           "%%d; found \"%s\"",
                            path);
     set_owner(spec, entry, file);
     return MEMORIES_OK;
@@ -103,8 +105,10 @@ static int32_t mount_files(const struct workload *workload, json_object *entry, 
     }
 
     if (!code && json_count(json_get(entry, "files")) == count)
-        return plugin_fail(call, MEMORIES_INVALID, where, "list the file in workload.files, with a path below %c",
-                           "a swarm mounts only the files of workload.files, and %s is not among them", source);
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "list the file in workload.files, with a path below %c (the node's configuration "
+                           "directory)",
+                           "a swarm mounts only the files listed in workload.files, and %s is not among them", source);
     return code;
 }
 
@@ -217,8 +221,8 @@ static int32_t choose_user(const struct workload *workload, json_object *writer)
         if (!text_is_same(user, container_text(first, "user")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
                                "give both services the same image_user",
-                               "services %s and %s share the files of workload.keep or %%d, which can have only one "
-                               "owner on a swarm",
+                               "services %s and %s share the files listed in workload.keep or the data directory "
+                               "%%d, which can have only one owner on a swarm",
                                program_name(first), program_name(program));
     }
 
@@ -247,7 +251,8 @@ static int32_t choose_working_dir(const struct workload *workload, json_object *
         if (!text_is_same(container_text(program, "working_dir"), container_text(first, "working_dir")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "working_dir"),
                                "give both services the same working_dir, or write absolute paths in workload.keep",
-                               "a relative path of workload.keep would differ between services %s and %s",
+                               "a relative path listed in workload.keep would refer to different locations in the "
+                               "services %s and %s",
                                program_name(first), program_name(program));
     }
 
@@ -266,8 +271,8 @@ static int32_t check_data_of_archive(struct spec *spec, json_object *program)
     const char *user = container_text(program, "user");
     if (user && !is_root(user))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
-                           "instead of %d, use a directory that this user owns in the image, as in volumes: "
-                           "[\"data:/var/lib/app\"]",
+                           "instead of the data directory %d, use a directory that this user owns in the image, as "
+                           "in volumes: [\"data:/var/lib/app\"]",
                            "with image_archive, %%d belongs to root on a swarm, and user %s can't write to it", user);
 
     if (!user)
@@ -287,8 +292,9 @@ static int32_t check_data_of_other_image(const struct workload *workload, json_o
 
     return plugin_fail(
         workload->spec->call, MEMORIES_INVALID, workload_key(workload->spec, program, "image"),
-        "instead of %d, use a path in the service's own volumes: [\"data:/var/lib/app\"]",
-        "service %s has its own image and gets no %%d on a swarm, so the files that it writes there would be lost",
+        "instead of the data directory %d, use a path in the service's own volumes: [\"data:/var/lib/app\"]",
+        "service %s has its own image and gets no data directory %%d on a swarm, so the files that it writes there "
+        "would be lost",
         program_name(program));
 }
 

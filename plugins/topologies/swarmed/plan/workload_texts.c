@@ -41,13 +41,13 @@ static int32_t check_specifier(const struct expansion *expansion, const char *at
     struct memories_call *call = expansion->workload->spec->call;
     if (text_begins_with(at, "%" SPECIFIER_SECRET) || text_begins_with(at, "%%" SPECIFIER_SECRET))
         return plugin_fail(call, MEMORIES_INVALID, expansion->where, "put the whole text into a secret",
-                           "on a swarm, %%%% can't come right before {secret: or %%{secret:");
+                           "on a swarm, an escaped percent sign (%%%%) can't come right before {secret: or %%{secret:");
     if (at[1] == 'p' && !expansion->workload->is_recipe)
         return plugin_fail(call, MEMORIES_INVALID, expansion->where, "write the path that the file has in the image",
-                           "%%p is the directory on the node, which the containers of a swarm do not have");
+                           "%%p is the node's copy of workload.directory, which the containers of a swarm do not have");
     if (at[1] == 'n')
         return plugin_fail(call, MEMORIES_INVALID, expansion->where, "use the variable MEMORIES_NODE_NAME",
-                           "on a swarm, %%n can be used only in an environment variable");
+                           "on a swarm, the node name placeholder %%n can be used only in an environment variable");
     return MEMORIES_OK;
 }
 
@@ -68,7 +68,7 @@ static int32_t add_value(const struct expansion *expansion, const char **at, str
     }
     return plugin_fail(expansion->workload->spec->call, MEMORIES_INVALID, expansion->where,
                        "write the site's domain, or the name of a service",
-                       "%%r and %%{node1} stand for the address of one node, and a swarm has several");
+                       "the placeholders %%r and %%{node1} stand for the address of one node, and a swarm has several");
 }
 
 /* Expands up to the end, or with `stops_at_name` up to the next %n. Leaves *at there. */

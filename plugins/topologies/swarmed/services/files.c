@@ -144,7 +144,7 @@ static int32_t mark_swarm(struct swarm *swarm)
     const char *problem;
     int32_t code = swarm_update_cluster(swarm, cluster, "", &problem);
     if (!code && problem)
-        swarm_wait(swarm, "labelling the swarm: %s", problem);
+        swarm_wait(swarm, "setting a label on the swarm: %s", problem);
     return code;
 }
 

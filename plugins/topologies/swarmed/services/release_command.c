@@ -333,7 +333,8 @@ int32_t release_command_check_backup(struct swarm *swarm)
     const char *hint = swarm_format(swarm, "finish the update with `memories resume %s`, or run `memories rollback %s`",
                                     swarm->deployment, swarm->deployment);
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL, hint,
-                       "a backup would start the new version, whose release command is not known to have succeeded");
+                       "a backup would start the new version, whose release command (workload.release) is not known "
+                       "to have succeeded");
 }
 
 int32_t release_command_free_volumes(struct swarm *swarm)

@@ -38,7 +38,7 @@ static int add_excluded(struct swarm *swarm, const struct volume_place *place, j
     const char *node = place->node->name, *service = find_user(swarm, place);
     const char *message = "no configured service uses this volume on this node";
     if (service)
-        message = swarm_format(swarm, "service %s is not bound to a node, so no backup can be made", service);
+        message = swarm_format(swarm, "service %s is not bound to a node, so its volume can't be backed up", service);
 
     return json_add_object(json_ensure_array(document, "excluded_data"),
                            JSON_TEXT("name", swarm_format(swarm, "volume %s", place->volume)), JSON_TEXT("node", node),
