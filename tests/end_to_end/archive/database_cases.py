@@ -139,7 +139,7 @@ class Restores(DatabaseCase):
 
         numbers, missing = self.restore(moment, is_partial=True)
         self.assertEqual(numbers, ["0"])
-        self.assertIn(f"lost at {lsn_of(segment_number(segments[1]) * SEGMENT_BYTES)},", missing[0])
+        self.assertIn(f"missing at {lsn_of(segment_number(segments[1]) * SEGMENT_BYTES)},", missing[0])
 
     def test_prepared_transactions_begin_after_base_backup(self):
         self.stop()

@@ -192,7 +192,7 @@ truncate -s 50000 "$test_dir/part"
 if step 0 receive <"$test_dir/part"; then fail "a part of it was taken"; fi
 [ ! -e "$test_dir/node/.memories-restore/new" ] || fail "a part of it has come"
 if step 0 put .; then fail "it was put in place"; fi
-contains "$(cat "$test_dir/err")" "are not in"
+contains "$(cat "$test_dir/err")" "is not in"
 printf '#!/bin/sh\necho 0\n' >"$test_dir/bin/stat" # of a full disk, on which tar stops in the same way
 chmod +x "$test_dir/bin/stat"
 if step 0 receive <"$test_dir/part"; then fail "a part of it was taken"; fi

@@ -38,7 +38,7 @@ reads_by() {
     waits_in_vain one
     equal "$(echo "$err" | matching 'console of')" "memories: note: console of node1: [ 9.1] memories: apt-get failed"
     contains "$err" "or without ssh: memories logs"
-    echo "$err" | lacks 'not root'
+    echo "$err" | lacks 'do not run as root'
     cloud_steer faults '[{"action": "'"$1"'", "kind": "refuse"}]'
     waits_in_vain one
     contains "$err" "note: can't read the console of node1: "

@@ -115,7 +115,7 @@ for round in 1 2 3 4 5 6 7 8 9; do equal "$(import_notes ${round}000)" 200; done
 for option in --dry-run --allow-data-loss; do
     expect 1 memories migrate notes three.yaml --set consensus.quota_mib=8 $option
     contains "$err" "whose quota is 8 MiB"
-    echo "$err" | lacks "writes pause"
+    echo "$err" | lacks "writes \(are \)\?pause"
 done
 deployments_are "app standalone running" "notes standalone running" "notes-next consensus stopped"
 

@@ -65,7 +65,7 @@ for node in node1 node2 node3; do
 done
 wait_until 30 app_writes fourth
 wait_until 30 balancer_writes 3
-memories status cache 2>&1 | lacks "not finished"
+memories status cache 2>&1 | lacks "unfinished"
 memories status app 2>&1 | lacks "new passwords"
 plan_is_empty
 

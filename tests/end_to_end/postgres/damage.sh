@@ -40,7 +40,7 @@ touch "$(data_of "$standby")/../witness"
 expect 1 memories heal db --node "$standby"
 contains "$err" "$primary has damaged pages"
 [ -e "$(data_of "$standby")/../witness" ] || fail "the standby was replaced"
-says "on $primary have damaged pages (checksum failures)"
+says "on $primary has damaged pages (checksum failures)"
 expect 0 memories backup db db.backup
 contains "$err" "the primary, $primary, has damaged pages"
 equal "$(tail -n +3 db.backup | gzip -d | matching -cE '^[0-9]+	[0-9a-f]{32}$')" 5000
@@ -92,7 +92,7 @@ echo "--verify reads every page"
 file=$(data_of "$standby")/$(as_superuser "$standby" "SELECT pg_relation_filepath('orders')")
 printf XXXXXXXX | dd of="$file" bs=1 seek=20000 conv=notrunc status=none
 says "Status: running"
-memories status db --verify | finds -F "on $standby have damaged pages"
+memories status db --verify | finds -F "on $standby has damaged pages"
 
 echo "a clone of a damaged primary is not waited for"
 primary=$(postgres_node db primary)
