@@ -346,6 +346,8 @@ static bool worth_line(const struct progress *progress, const struct memories_ev
 {
     if (event->kind == MEMORIES_EVENT_PROGRESS && text_equals(event->operation, "build"))
         return false; /* it only moves the bar */
+    if (event_names_failed_step(event))
+        return false; /* the error tells more */
     switch (event->kind) {
     case MEMORIES_EVENT_WARNING:
         return true;

@@ -29,6 +29,11 @@ bool event_tells_of_change(const struct memories_event *event)
     return event->kind == MEMORIES_EVENT_PHASE && text_equals(event->operation, "change");
 }
 
+bool event_names_failed_step(const struct memories_event *event)
+{
+    return event->kind == MEMORIES_EVENT_PROGRESS && text_equals(event->operation, "failed step") && event->text;
+}
+
 /* ---- The line of a step ---- */
 
 static void print_mark(FILE *stream, bool success)
@@ -42,7 +47,9 @@ static void print_mark(FILE *stream, bool success)
 
 static void print_step(FILE *stream, const struct steps *steps, bool success, int64_t ms)
 {
-    const char *build = steps->build_ms ? SHORT_TEXT(64, " (build: %s)", ELAPSED(steps->build_ms)) : "";
+    bool names_part = !success && *steps->failed_part;
+    const char *name = names_part ? steps->failed_part : steps->name;
+    const char *build = steps->build_ms && !names_part ? SHORT_TEXT(64, " (build: %s)", ELAPSED(steps->build_ms)) : "";
     const char *tail = SHORT_TEXT(64, "  %s%s", success ? "" : "failed after ", ELAPSED(ms));
     unsigned width = MIN(screen_columns(stderr) - 1, LINE_COLUMNS);
     unsigned columns = width > MARK_COLUMNS ? width - MARK_COLUMNS : 0;
@@ -50,7 +57,7 @@ static void print_step(FILE *stream, const struct steps *steps, bool success, in
     unsigned name_columns = columns - tail_columns;
 
     print_mark(stream, success);
-    unsigned used = text_fit(stream, SHORT_TEXT(STEP_NAME_BYTES + 64, "%s%s", steps->name, build), name_columns);
+    unsigned used = text_fit(stream, SHORT_TEXT(STEP_NAME_BYTES + 64, "%s%s", name, build), name_columns);
     text_pad(stream, name_columns - used);
     text_fit(stream, tail, tail_columns);
 }
@@ -157,6 +164,8 @@ char *steps_follow(struct steps *steps, const struct memories_event *event, int6
 {
     if (text_equals(event->operation, "build"))
         time_build(steps, now_ms);
+    if (event_names_failed_step(event) && steps->kind != STEP_UNDO)
+        text_copy_uncut(steps->failed_part, sizeof steps->failed_part, event->text);
 
     struct step next = step_of(steps, event);
     if (next.kind == STEP_NONE || text_equals(next.name, steps->name))

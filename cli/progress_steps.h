@@ -24,6 +24,7 @@ enum step_kind {
 struct steps {
     enum step_kind kind;
     char name[STEP_NAME_BYTES];
+    char failed_part[STEP_NAME_BYTES]; /* replaces the name if the step fails; or empty */
     int64_t began_ms;
     int64_t build_began_ms, build_ms; /* of a build within this step */
     bool has_changed;                 /* a step that was not a preparation has begun */
@@ -36,6 +37,8 @@ char *steps_end(struct steps *steps, bool success, int64_t now_ms);
 
 /* Whether the event says what an update is going to change. It has the kind of a phase, but is not one. */
 bool event_tells_of_change(const struct memories_event *event);
+/* Whether the event names the command on a node that has failed. */
+bool event_names_failed_step(const struct memories_event *event);
 
 /* "2.5 s" */
 const char *elapsed_text(char text[ELAPSED_BYTES], int64_t ms);

@@ -160,7 +160,7 @@ static void print_program(struct form_label *label, json_object *program, struct
     buffer_printf(&text, ": %s", json_get_string(program, "name"));
     if (is_good(state) && json_get(program, "up_ms"))
         buffer_printf(&text, ", up %s", moment_duration(json_get_int(program, "up_ms", 0) / 1000).text);
-    if (restarts)
+    if (restarts && !is_good(state)) /* an update may count as one */
         buffer_printf(&text, ", %lld restart%s", restarts, restarts == 1 ? "" : "s");
     if (!is_good(state) && json_get_string(program, "exit"))
         buffer_printf(&text, ", last ended with %s", json_get_string(program, "exit"));
@@ -214,8 +214,11 @@ static void print_job(struct form_label *label, json_object *job)
         buffer_printf(&text, ", started %s", time_of(job, "running_since").text);
     else if (json_get(last, "started"))
         buffer_printf(&text, ", last run %s", time_of(last, "started").text);
-    if (json_get(job, "next"))
-        buffer_printf(&text, ", next run %s", time_of(job, "next").text);
+
+    const char *next = json_get_string(job, "next");
+    bool is_due = next && when_seconds(next) <= time(NULL);
+    if (next)
+        buffer_printf(&text, ", next run %s%s", is_due ? "was due " : "", time_of(job, "next").text);
     form_row(label, state_of_job(job), "%s", buffer_text(&text));
 }
 

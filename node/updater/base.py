@@ -22,13 +22,14 @@ T = TypeVar("T")
 
 
 class Refusal(Exception):
-    """An answer other than 200. `output` is what a command that has failed wrote last."""
+    """An answer other than 200. `output` is what a command that has failed wrote last, and `step` names it."""
 
-    def __init__(self, status: int, message: str, output: str | None = None) -> None:
-        self.status, self.message, self.output = status, message, output
+    def __init__(self, status: int, message: str, output: str | None = None, step: str | None = None) -> None:
+        self.status, self.message, self.output, self.step = status, message, output, step
 
     def answer(self) -> Answer:
-        return self.status, {"message": self.message, **({} if self.output is None else {"output": self.output})}
+        members = {"message": self.message, "output": self.output, "step": self.step}
+        return self.status, {name: value for name, value in members.items() if value is not None}
 
 
 def require(condition: object, message: str, status: int = 422) -> None:

@@ -91,7 +91,7 @@ def run(node: Node, what: str, command: list[str], timeout_s: float, directory: 
                                      bufsize=0, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                      start_new_session=True, **vars(account))
     except OSError as error:
-        raise Refusal(422, f"{what}: can't execute {command[0]}: {error.strerror}")
+        raise Refusal(422, f"{what}: can't execute {command[0]}: {error.strerror}", step=what)
     assert child.stdout
     with child, open_process(child.pid) as end:
         node.processes.note(COMMAND, Process(child.pid, identity(child.pid)))
@@ -105,8 +105,8 @@ def run(node: Node, what: str, command: list[str], timeout_s: float, directory: 
             f"failed with exit code {code}" if code > 0 else f"was terminated by signal {-code}")
         lines = last_lines(output.decode(errors="replace"), 20)
         if count_kills() > kills:
-            raise OutOfMemory(422, f"{what} {why}: {describe_shortage()}", lines)
-        raise Refusal(422, f"{what} {why}", lines)
+            raise OutOfMemory(422, f"{what} {why}: {describe_shortage()}", lines, what)
+        raise Refusal(422, f"{what} {why}", lines, what)
 
 
 def run_tool(node: Node, *command: str, directory: str = "") -> None:

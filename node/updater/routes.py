@@ -21,6 +21,19 @@ def gateway_file(settings: Settings) -> File:
     return next(file for file in settings.files if file.service == GATEWAY)
 
 
+def without_maintenance_page(settings: Settings) -> Document:
+    """The document of the settings, in a form that is only for comparisons."""
+    files = [{**json.loads(file.content), "maintenance": None} if file is gateway_file(settings) else file
+             for file in settings.files]
+    return {**settings.document, "files": files}
+
+
+def changes_only_maintenance_page(current: Settings, settings: Settings) -> bool:
+    if not all(any(file.service == GATEWAY for file in each.files) for each in (current, settings)):
+        return False
+    return current.files != settings.files and without_maintenance_page(current) == without_maintenance_page(settings)
+
+
 def listed_in(document: Document) -> list[dict[str, Any]]:
     return [*document["routes"], *document.get("sites", {}).get("routes", [])]
 

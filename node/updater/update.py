@@ -29,6 +29,7 @@ from .passwords import Passwords, choose_passwords, current_passwords, store_pas
 from .processes import Program
 from .programs import PlannedFile, files_of, programs_of
 from .release import AWAITS_RELEASE, JOBS_WAIT_S, await_jobs, run_release
+from .routes import changes_only_maintenance_page
 from .saved_build import drop_saved_builds, pack_build, save_build
 from .settings import Occasion, Settings, parse_settings
 from .timetable import check_jobs
@@ -163,6 +164,9 @@ class Update:
         node, offered = self.node, self.node.processes.programs
         changed = {name for name in (DATABASE, CACHE)
                    if name in offered and name in wanted and offered[name].stamp != wanted[name].stamp}
+        if not changed and changes_only_maintenance_page(node.state.settings, self.settings):
+            return  # The page is needed most when the database does not respond.
+
         locked = {name for name in changed if access_to(offered[name]) != access_to(wanted[name])}
         clients = [name for name in offered if name not in (DATABASE, CACHE, GATEWAY)]
         if locked:

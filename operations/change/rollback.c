@@ -141,14 +141,21 @@ static struct update update_to(json_object *release, const char *failure)
                             .failure = failure };
 }
 
+static void announce(struct session *session, json_object *release, const char *failure)
+{
+    if (!failure && record_is_release(session->record) && releases_are_same(release, session->record))
+        return;
+    session_printf(session, MEMORIES_EVENT_PHASE, "roll back", "rolling back to %srelease %" PRId64,
+                   failure ? "the last working configuration, " : "", releases_number(release));
+}
+
 /* Makes the deployment what it was. The session must be locked. */
 static int go_back(struct session *session, json_object *release, const char *failure, uint32_t flags,
                    memories_error **error)
 {
     const struct update update = update_to(release, failure);
     AUTO_JSON json_object *detail = json_object_new_object();
-    session_printf(session, MEMORIES_EVENT_PHASE, "roll back",
-                   "rolling back to the last working configuration, release %" PRId64, update.restores);
+    announce(session, release, failure);
     session_audit(session, "roll back", json_set_int(detail, "release", update.restores) ? NULL : STEAL(detail));
     return connection_use_release(session, release, error) ? MEMORIES_FAILED
                                                            : change_carry_out(session, &update, flags, error);

@@ -63,6 +63,13 @@ static void tell_build_lines(struct session *session, json_object *lines)
     }
 }
 
+/* step: the command that has failed, such as "the build"; or NULL. */
+static void tell_failed_step(struct session *session, const char *step)
+{
+    if (step)
+        session_printf(session, MEMORIES_EVENT_PROGRESS, "failed step", "running %s", step);
+}
+
 /* The same answer may quote them, so they are registered before it is filtered. */
 static int register_passwords(struct session *session, json_object *passwords, memories_error **error)
 {
@@ -128,6 +135,7 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
 
     filter_document(session, body);
     tell_build_lines(session, json_get_array(body, "build_lines"));
+    tell_failed_step(session, json_get_string(body, "step"));
     if (!json_object_is_type(body, json_type_object) || !is_answer)
         return refuse(receiver, response->status, body, error);
     *answer = STEAL(body);

@@ -14,6 +14,7 @@ int overview_put_programs(const struct session *session, json_object *programs, 
 {
     static const char *const details[] = { "up_ms", "restarts", "short_runs", "exit", NULL };
     json_object *bootstrap = json_get(only_node(session), "bootstrap");
+    json_object *overlap = json_get(record_spec(session->record), "overlap");
 
     json_each(json_get_array(bootstrap, "services"), service) {
         const char *name = json_get_string(service, "name");
@@ -24,6 +25,9 @@ int overview_put_programs(const struct session *session, json_object *programs, 
             return MEMORIES_NO_MEMORY;
         if (json_take_members(entry, reported, details))
             return MEMORIES_NO_MEMORY;
+        /* The supervisor knows only the master process, which outlasts the versions of such a service. */
+        if (json_says(overlap, "service", name))
+            json_object_object_del(entry, "up_ms");
     }
     return 0;
 }

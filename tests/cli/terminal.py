@@ -309,6 +309,15 @@ def check_status_hides_nothing():
     assert "healthy" not in text, text
 
 
+def check_status_misleads_nobody():
+    """Updates also restart a program, and a job's time may have passed."""
+    text = status_screen(node_programs=[{"name": "worker", "state": "running", "up_ms": 5000, "restarts": 2},
+                                        {"name": "mailer", "state": "running", "short_runs": 3, "restarts": 4}],
+                         jobs=[{"name": "clean", "state": "scheduled", "next": "2020-01-01T00:00:00Z"}])
+    for expected in ("worker, up 5s\n", "mailer, 4 restarts", "clean, next run was due "):
+        assert expected in text, (expected, text)
+
+
 def check_bar():
     """Work that goes on after the last operation has neither a full bar nor a full count."""
     text, _ = run(["deploy", "looping"], 80)
@@ -378,7 +387,7 @@ def check_signal():
 
 for check in (check_region, check_narrowed, check_plain, check_lines_above, check_interrupt, check_autoscale,
               check_list, check_folded, check_services, check_words, check_results, check_steps,
-              check_status_fits, check_status_hides_nothing, check_bar, check_delete,
+              check_status_fits, check_status_hides_nothing, check_status_misleads_nobody, check_bar, check_delete,
               check_backup, check_heal, check_signal):
     check()
     print(f"ok: {check.__name__}")

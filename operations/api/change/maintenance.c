@@ -122,10 +122,14 @@ static bool is_confirmed(const struct session *session, json_object *entries)
     return !json_find(entries, "gateway", "down") && maintenance_is_in_force(session->record, entries);
 }
 
-static int fail_unconfirmed(const struct session *session, memories_error **error)
+static int fail_unconfirmed(const struct session *session, json_object *entries, memories_error **error)
 {
     error_set(error, MEMORIES_FAILED, "not all gateways of %s have confirmed that the maintenance page is %s",
               session->id, maintenance_of(session->record) ? "on" : "off");
+
+    json_object *silent = json_find(entries, "gateway", "down");
+    if (silent)
+        error_cause(error, "the gateway on node %s does not respond", json_get_string(silent, "node"));
     error_hint(error, "the change is recorded; check the gateways with: memories status %s", session->id);
     return MEMORIES_FAILED;
 }
@@ -140,7 +144,7 @@ static int await_gateways(struct session *session, memories_error **error)
         if (is_confirmed(session, entries))
             return 0;
         if (wait_is_over(&wait))
-            return fail_unconfirmed(session, error);
+            return fail_unconfirmed(session, entries, error);
         if (wait_pause(&wait, POLL_MS, error))
             return MEMORIES_FAILED;
     }
@@ -211,9 +215,16 @@ static char *set_page(memories_context *context, const char *id, json_object *pa
     if (is_recorded && is_confirmed(session, entries))
         return describe(session, false, error);
 
-    if (record_and_realize(session, page, error) || await_gateways(session, error))
-        return NULL;
-    return describe(session, true, error);
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!record_and_realize(session, page, &problem))
+        return await_gateways(session, error) ? NULL : describe(session, true, error);
+
+    /* A node waits for its gateway, but reports only which step of the update it is in. */
+    if (memories_error_code(problem) == MEMORIES_TIMEOUT && json_find(entries, "gateway", "down"))
+        fail_unconfirmed(session, entries, error);
+    else
+        error_move(error, STEAL(problem));
+    return NULL;
 }
 
 char *memories_maintenance_on(memories_context *context, const char *id, const char *message, const char *page_file,

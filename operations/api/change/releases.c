@@ -28,13 +28,22 @@ static struct session *open_locked(memories_context *context, const char *id, ui
     return !session || session_enter(session, error) || session_refuse_deleted(session, error) ? NULL : STEAL(session);
 }
 
+static memories_deployment *return_to(struct session *session, json_object *release, uint32_t flags,
+                                      memories_error **error)
+{
+    AUTO_JSON json_object *before = json_copy(session->record);
+    if (rollback_run(session, release, flags, error))
+        return NULL;
+    return outcome_since(session, before, "the configuration and files of this release are already deployed", error);
+}
+
 memories_deployment *memories_roll_back(memories_context *context, const char *id, uint32_t flags,
                                         memories_error **error)
 {
     PACKING(context, PACK_TO_KEEP);
     AUTO_SESSION struct session *session = open_locked(context, id, flags, error);
     AUTO_JSON json_object *release = session ? way_back_last_good(session, error) : NULL;
-    return !release || rollback_run(session, release, flags, error) ? NULL : outcome_of(session->record, error);
+    return release ? return_to(session, release, flags, error) : NULL;
 }
 
 memories_deployment *memories_roll_back_to(memories_context *context, const char *id, uint32_t number, uint32_t flags,
@@ -43,7 +52,7 @@ memories_deployment *memories_roll_back_to(memories_context *context, const char
     PACKING(context, PACK_TO_KEEP);
     AUTO_SESSION struct session *session = open_locked(context, id, flags, error);
     AUTO_JSON json_object *release = session ? way_back_to(session, number, error) : NULL;
-    return !release || rollback_run(session, release, flags, error) ? NULL : outcome_of(session->record, error);
+    return release ? return_to(session, release, flags, error) : NULL;
 }
 
 char *memories_plan_roll_back(memories_context *context, const char *id, uint32_t number, memories_error **error)

@@ -216,6 +216,7 @@ class Node:
                     self.send(unsent.pop(digest))
             elif answer.get("done") is not False:
                 answer.pop("build_lines", None)  # which answer has them depends on the time
+                answer.pop("step", None)  # only for the progress display
                 return status, answer
 
     def lines(self, name):

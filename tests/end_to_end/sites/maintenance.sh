@@ -40,6 +40,39 @@ contains "$err" 'add network.domain'
 expect 0 memories maintenance bare off
 expect 0 memories delete bare --yes
 
+suspended=
+continue_suspended() { [ -z "$suspended" ] || kill -CONT "$suspended"; suspended=; }
+at_exit continue_suspended
+suspend_process() { suspended=$1 && kill -STOP "$1"; }
+# postmaster.pid has the number within the node. Here the process has another one.
+find_postmaster() {
+    pid_file=$(find "$MEMORIES_STATE_DIR" -name postmaster.pid)
+    for pid in $(pgrep -x postgres); do
+        [ "$(stat -Lc %d:%i "/proc/$pid/cwd/postmaster.pid" 2>/dev/null)" = "$(stat -c %d:%i "$pid_file")" ] || continue
+        if grep -qs "^NSpid:.*[[:space:]]$(head -n 1 "$pid_file")\$" "/proc/$pid/status"; then echo "$pid"; fi
+    done
+}
+
+if command -v pg_ctlcluster >/dev/null; then
+    echo "it works while the database is suspended"
+    chmod 755 .
+    cat >stock.yaml <<'END'
+topology: standalone
+provider: local
+name: stock
+config:
+  defaults: "1.2"
+  update: {watch_s: 0}
+  workload: {directory: app, database: postgresql, release: "true", services: {web: python3 -m http.server $PORT}}
+END
+    expect 0 memories deploy stock.yaml
+    suspend_process "$(find_postmaster)"
+    expect 0 memories maintenance stock on --timeout 30
+    expect 0 memories maintenance stock off --timeout 30
+    continue_suspended
+    expect 0 memories delete stock --yes
+fi
+
 write one
 expect 0 memories deploy
 route_to_authority
@@ -107,14 +140,12 @@ contains "$err" "larger than"
 expect 2 memories maintenance on --page page.html --message both
 
 echo "a gateway that does not respond confirms nothing, also on a second try"
-gateway=$(pgrep -f -- "--ingress $MEMORIES_STATE_DIR/")
-continue_gateway() { [ -z "$gateway" ] || kill -CONT "$gateway"; }
-at_exit continue_gateway
-kill -STOP "$gateway"
-expect 1 memories maintenance off --timeout 5
-expect 1 memories maintenance off --timeout 5
-continue_gateway
-gateway=
+suspend_process "$(pgrep -f -- "--ingress $MEMORIES_STATE_DIR/")"
+for _ in 1 2; do
+    expect 1 memories maintenance off --timeout 5
+    contains "$err" "the gateway on node node1 does not respond"
+done
+continue_suspended
 
 echo "off; a rollback to a release from that time does not bring the page back"
 expect 0 memories maintenance off

@@ -43,7 +43,7 @@ echo "$screen" | lacks -i 'refused\|failed to connect'
 release_is 1 "$head" False
 
 screen=$(on_terminal status shop)
-for row in 'Status:  *running' 'URL:  *http://' "Release:  *1, commit $short, " 'Services:  *running: web, up ' \
+for row in 'Status:  *running' 'URL:  *http://' "Release:  *1, commit $short, " 'Services:  *running: web$' \
     ' *running: worker, up ' 'Jobs:  *scheduled: clean, ' 'Backup:  *none' 'Disk:  *[0-9]* % used' \
     'Memory:  *[0-9]* % used'; do
     echo "$screen" | finds "^$row"
@@ -85,6 +85,10 @@ release_is 2 "$first" True
 
 cp ../web.sh web.sh
 commit
+echo "a command that fails is named in the failed step"
+for key in release build.command; do
+    on_terminal update shop --set "workload.$key=exit 3" | finds "✗ running the ${key%.*}.* failed after "
+done
 expect 0 memories update shop ../shop.yaml
 release_is 2 "$head" False
 
@@ -93,6 +97,13 @@ expect 0 memories update shop --set workload.environment.TEA=Assam
 release_is 3 "$head" False
 expect 0 memories rollback shop 1
 release_is 4 "$first" False
+contains "$err" "rolling back to release 1"
+echo "$err" | lacks "No changes"
+
+echo "a rollback to the current release changes nothing"
+expect 0 memories rollback shop 4
+contains "$err" "No changes: "
+echo "$err" | lacks "rolling back"
 
 echo "a repository's own filter is not run, even if GIT_CONFIG hides it from git config"
 echo '* filter=own' >.gitattributes
