@@ -396,7 +396,7 @@ cases:
       consensus: {algorithm: paxos}
     expect:
       - 'x.yaml:1: config.consensus.algorithm: expected raft, found "paxos"'
-      - '  set the key to raft, or remove it'
+      - '  set `algorithm` to raft, or remove that key'
   - name: 'format: prefix too long'
     topology: standalone
     text: |

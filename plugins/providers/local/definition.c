@@ -45,7 +45,8 @@ json_object *definition_read(const struct local *local, const char *node, struct
     AUTO_JSON json_object *definition = read_file(local, node, DEFINITION_FILE, problem);
     if (!definition || json_get_string(definition, "name"))
         return STEAL(definition);
-    problem_set(problem, MEMORIES_FAILED, "%s of %s is damaged: it names no node", DEFINITION_FILE, node);
+    problem_set(problem, MEMORIES_FAILED, "the file %s of %s is damaged: it lacks the node's name", DEFINITION_FILE,
+                node);
     return NULL;
 }
 

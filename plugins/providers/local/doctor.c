@@ -29,7 +29,7 @@ static void check_machine(struct doctor *doctor, const struct local *local)
     machine_describe(&machine, local->state, false);
     doctor_add(doctor, "user", "ok",
                rootless() ? "memories is not running as root: the nodes' resource usage can't be limited"
-                          : "root: each node gets its own network and resource limits",
+                          : "memories is running as root: each node gets its own network and resource limits",
                NULL);
     const char *text = plugin_format(doctor->call, "%ld CPUs (%s), %.1f GB of memory, %.1f GB free on disk",
                                      machine.processors, machine.architecture, machine.memory_gb, machine.disk_free_gb);

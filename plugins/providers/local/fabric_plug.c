@@ -152,7 +152,8 @@ int32_t fabric_plug(const struct local *local, const struct fabric_plug *plugs, 
         write_port(&ports, &plugs[i]);
     }
     if (fabric_run_ip(&fabric, false, &spaces, "create the nodes' network namespaces", problem) ||
-        run_nft(&fabric, &translations, "translate the nodes' access addresses", problem))
+        run_nft(&fabric, &translations, "set up address translation (NAT) so that this machine can reach the nodes",
+                problem))
         return problem->code;
     if (fabric_run_ip(&fabric, true, &ports, "connect the nodes to their subnets", problem))
         return problem->code;

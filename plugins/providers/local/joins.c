@@ -124,8 +124,9 @@ static int32_t check_addresses(struct preparation *preparation, const char *name
         !(block_parse(other_cidr, &block) && any_overlaps(json_get_array(preparation->choices, "blocks"), block)))
         return 0;
     AUTO_FREE char *reason =
-        text_format("the network %s of %s overlaps the access addresses of the nodes of %s", own ? cidr : other_cidr,
-                    own ? "this deployment" : name, own ? name : "this deployment");
+        text_format("the network %s of %s overlaps the access addresses at which this machine reaches the nodes "
+                    "of %s",
+                    own ? cidr : other_cidr, own ? "this deployment" : name, own ? name : "this deployment");
     if (!reason)
         return problem_no_memory(&preparation->problem);
     return refuse(preparation, "give that network a cidr outside of 100.64.0.0/10", name, reason);
@@ -149,8 +150,8 @@ static int32_t check_joined(struct preparation *preparation, json_object *known,
                       "create that deployment with isolation: namespace, or this deployment with "
                       "isolation: process",
                       name,
-                      "that deployment has isolation: process, and only this machine's own processes can reach its "
-                      "loopback addresses");
+                      "that deployment has isolation: process, so its nodes have loopback addresses, which nodes "
+                      "with namespaces can't reach");
     return check_addresses(preparation, name, record);
 }
 
@@ -162,7 +163,9 @@ static int32_t choose_one(struct preparation *preparation, const char *name, jso
     if (!known && earlier) {
         int failed =
             notes_add(preparation->notes, WHERE,
-                      "the deployment %s no longer exists: it becomes reachable as soon as it is deployed again", name);
+                      "the joined deployment %s no longer exists; the nodes can reach it as soon as it is deployed "
+                      "again",
+                      name);
         return failed | json_add(chosen, json_ref(earlier)) ? problem_no_memory(&preparation->problem) : 0;
     }
     if (check_joined(preparation, known, name))
@@ -178,7 +181,7 @@ int32_t joins_choose(struct preparation *preparation)
         return 0;
     if (!preparation->has_namespaces)
         return notes_add(preparation->notes, WHERE,
-                         "this key is not needed: without namespaces, nodes can reach every deployment on this "
+                         "network.join is not needed: without namespaces, nodes can reach every deployment on this "
                          "machine, at the addresses that `memories status` prints")
                    ? problem_no_memory(&preparation->problem)
                    : 0;

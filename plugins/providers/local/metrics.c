@@ -158,7 +158,7 @@ static int32_t read_request(struct memories_call *call, json_object *document, s
     request->period_ms = json_get_int(document, "period_s", 0) * 1000;
     if (request->period_ms <= 0 || request->end_ms < request->start_ms)
         return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL,
-                           "metrics need a period above 0 and an end time after the start time");
+                           "a metrics query needs a period above 0, and an end time that is not before the start time");
     json_each_string(json_get_array(document, "metrics"), name) {
         if (!text_is_among(name, metric_names, METRIC_COUNT))
             return plugin_fail(call, MEMORIES_INVALID, "metrics",

@@ -90,8 +90,8 @@ static int note_architecture(json_object *notes, const char *where, json_object 
 {
     if (!strcmp(json_object_get_string(value), machine->architecture))
         return 0;
-    return notes_add(notes, where, "%s is ignored: this machine is %s", json_object_get_string(value),
-                     machine->architecture);
+    return notes_add(notes, where, "%s is ignored: this machine's CPU architecture is %s",
+                     json_object_get_string(value), machine->architecture);
 }
 
 static int note_disk(json_object *notes, const char *where, json_object *value, const struct machine *machine)
@@ -157,7 +157,7 @@ static int note_metrics(json_object *notes, const char *where, json_object *valu
 {
     if (json_count(value) >= METRICS_COUNT)
         return 0;
-    return notes_add(notes, where, "the selection is ignored: all %d metrics are collected", METRICS_COUNT);
+    return notes_add(notes, where, "the selection of metrics is ignored: all %d metrics are collected", METRICS_COUNT);
 }
 
 static int note_retention(json_object *notes, const char *where, json_object *value, const struct machine *machine)

@@ -71,7 +71,7 @@ int32_t nspawn_check(struct problem *problem)
         return problem_no_memory(problem);
     if (rootless()) {
         problem_set(problem, MEMORIES_UNSUPPORTED, "isolation: machine requires root");
-        return problem_hint(problem, "run as root, or remove the key isolation");
+        return problem_hint(problem, "run as root, or remove the key `isolation`");
     }
     AUTO_FREE char *program = local_program_find("systemd-nspawn", search_path);
     if (!program) {

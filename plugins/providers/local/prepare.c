@@ -59,8 +59,8 @@ static int note_unreachable_authority(const struct preparation *preparation)
         const char *port = resolver ? text_after(resolver, here) : NULL;
         if (port && *port == ':')
             return 0;
-        snprintf(advice, sizeof advice, "once deployed, set `directory` and `resolver` to servers at %s, this machine",
-                 here);
+        snprintf(advice, sizeof advice,
+                 "after deploying, set `directory` and `resolver` to servers at %s (this machine)", here);
     }
     return notes_add(preparation->notes, "config.network.acme",
                      "no certificate can be ordered: nodes with namespaces reach neither the internet nor this "
@@ -85,7 +85,7 @@ static const char *needed_outside(const struct preparation *preparation)
     if (needs_private_authority(preparation))
         return "the certificate authority";
     if (joins_need_process(preparation))
-        return "the deployment that they use";
+        return "the deployment that they connect to";
     json_object *archive = json_get(json_get(preparation->local->config, "backup"), "archive");
     if (json_get(archive, "keys") || json_get(archive, "heartbeat"))
         return "the archive's bucket or heartbeat";
@@ -100,7 +100,7 @@ static int32_t refuse_process(struct preparation *preparation)
                 "and process namespaces",
                 json_get_string_or(preparation->spec, "topology", "this topology"));
     problem_where(&preparation->problem, "config.isolation");
-    return problem_hint(&preparation->problem, "remove the key isolation");
+    return problem_hint(&preparation->problem, "remove the key `isolation`");
 }
 
 /* The earlier choice, or else the configuration's; NULL: there is neither. */
@@ -165,7 +165,8 @@ static int32_t choose_isolation(struct preparation *preparation)
     if (!wanted && needed_outside(preparation)) {
         wanted = "process";
         if (notes_add(preparation->notes, "config.isolation",
-                      "auto chose process: nodes with namespaces would not reach %s", needed_outside(preparation)))
+                      "auto chose process isolation, because nodes with namespaces would not reach %s",
+                      needed_outside(preparation)))
             return problem_no_memory(&preparation->problem);
     }
     if (!wanted || !strcmp(wanted, "namespace")) {
@@ -380,7 +381,8 @@ static int32_t check_machine_packages(struct preparation *preparation)
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED,
                 "the root file system for machines lacks these packages: %s", missing);
     problem_cause(&preparation->problem,
-                  "the packages are not in %s, and nodes with isolation: machine can't reach any other package source",
+                  "the packages are not in %s, and nodes with `isolation: machine` can't reach any other "
+                  "package source",
                   root);
     nspawn_hint(&preparation->problem, options);
     return preparation->problem.code;

@@ -139,8 +139,9 @@ static int32_t cannot_listen(const struct relayed_node *node, uint16_t port, int
 {
     if (number == EACCES)
         return port_problem(problem, PORT_DENIED, port);
-    problem_set_errno(problem, number, "can't listen on %s:%u, the access address of %s", ADDRESS_TEXT(node->access),
-                      port, node->name);
+    problem_set_errno(problem, number,
+                      "can't listen on %s:%u, the access address of %s (where this machine reaches that node)",
+                      ADDRESS_TEXT(node->access), port, node->name);
     return problem_hint(problem, "stop the program that listens there, and try again");
 }
 

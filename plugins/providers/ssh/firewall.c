@@ -171,10 +171,11 @@ static int32_t answer(struct memories_call *call, struct provider *provider, con
     if (code)
         return code;
     if (failure)
-        return plugin_operation_fail(call, index, login_code(failure), operation->key,
-                                     "memories resume tries again; the commands update and heal skip a host that does "
-                                     "not respond",
-                                     "can't change the firewall on %s: %s", failure->ssh, login_problem(call, failure));
+        return plugin_operation_fail(
+            call, index, login_code(failure), operation->key,
+            "run `memories resume` to try again; `memories update` and `memories heal` skip a host that "
+            "does not respond",
+            "can't change the firewall on %s: %s", failure->ssh, login_problem(call, failure));
     const char *layout = json_get_string(inputs, "layout");
     AUTO_JSON json_object *outputs = layout ? json_object_new_object() : NULL;
     if (layout && json_set_string(outputs, "table", plugin_format(call, "inet memories_%s", layout)))

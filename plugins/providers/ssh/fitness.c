@@ -27,8 +27,8 @@ static void judge_login(const struct preflight *preflight, struct host *host)
         const char *said, *text;
         const char *remedy, *rest; /* with a rest, the destination stands between them */
     } causes[] = {
-        { "IDENTIFICATION HAS CHANGED", "its host key has changed", "find out why; if the host was reinstalled, `ssh ",
-          "` shows how to remove the old key" },
+        { "IDENTIFICATION HAS CHANGED", "its host key has changed",
+          "find out why the key changed; if the host was reinstalled, `ssh ", "` shows how to remove the old key" },
         { "Host key verification failed", "its host key is not known", "run `ssh ",
           "` once, and compare the fingerprint" },
         { "Permission denied (", "the login is refused",
@@ -36,7 +36,7 @@ static void judge_login(const struct preflight *preflight, struct host *host)
         { "Too many authentication failures", "the login is refused",
           "select the host's login key with IdentityFile and IdentitiesOnly in ~/.ssh/config", NULL },
         /* With ControlPersist, ssh discards the messages of a proxy. */
-        { "closed by UNKNOWN port", "it does not respond through its jump host or proxy", "make `ssh ",
+        { "closed by UNKNOWN port", "the host does not respond through its jump host or proxy", "make `ssh ",
           " true` work without a prompt" },
         { "sudo: not found", "sudo is missing", "log in as root, or install sudo there", NULL },
         { "must have a tty", "sudo requires a terminal", "log in as root, or remove requiretty from /etc/sudoers",
@@ -79,7 +79,7 @@ static void judge_distribution(const struct preflight *preflight, struct host *h
     if (!system)
         system = "an unknown system";
     if (!host_fact(preflight->call, host, "userland"))
-        preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "it runs %s, without apt", system);
+        preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "the host runs %s, without apt", system);
     else if (versions_compare(debian, "12") < 0 || versions_compare(ubuntu, "22.04") < 0)
         preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "%s is too old", system);
     else if (!debian && !ubuntu)
@@ -96,7 +96,7 @@ static void judge_architecture(const struct preflight *preflight, struct host *h
                       "its architecture is %s", cpu ? cpu : "unknown");
     else if (userland && !text_equals(userland, "amd64") && !text_equals(userland, "arm64"))
         preflight_add(preflight, host, FINDING_UNFIT, "install the system's 64-bit edition",
-                      "its programs are 32-bit (%s)", userland);
+                      "the host's programs are 32-bit (%s)", userland);
 }
 
 static void judge_system(const struct preflight *preflight, struct host *host)
@@ -105,10 +105,12 @@ static void judge_system(const struct preflight *preflight, struct host *host)
     if (!text_begins_with(host->login->result->output, "\nmemories-fact "))
         preflight_add(preflight, host, FINDING_WARNING,
                       "make ~/.bashrc and similar files print text only in interactive shells",
-                      "its login prints text, which would appear in the output of memories exec and run");
+                      "the host's login prints text, which would appear in the output of `memories exec` and "
+                      "`memories run`");
     if (host_fact(call, host, "sudo_log"))
-        preflight_add(preflight, host, FINDING_WARNING, "log in as root, or tag this user's rule with NOLOG_INPUT",
-                      "sudoers has log_input, so sudo may record the nodes' secrets");
+        preflight_add(preflight, host, FINDING_WARNING,
+                      "log in as root, or add the tag NOLOG_INPUT to this user's rule in sudoers",
+                      "sudoers has log_input enabled, so sudo may record the nodes' secrets");
     const char *saved = host_fact(call, host, "saved_ruleset");
     if (saved)
         preflight_add(preflight, host, FINDING_WARNING, plugin_format(call, SAVED_RULESET_REMEDY " %s", saved),
@@ -132,9 +134,9 @@ static void judge_clock(const struct preflight *preflight, struct host *host, in
     long long clock_s = fact && *fact >= '0' ? strtoll(fact, NULL, 10) : 0;
     long long skew_s = clock_s < began_s ? began_s - clock_s : clock_s - ended_s;
     if (skew_s > CLOCK_SKEW_MAX_S)
-        preflight_add(preflight, host, FINDING_UNFIT,
-                      "on the machine whose clock is wrong, run: timedatectl set-ntp true",
-                      "its clock is %lld s %s this machine's", skew_s, clock_s < began_s ? "behind" : "ahead of");
+        preflight_add(
+            preflight, host, FINDING_UNFIT, "on the machine whose clock is wrong, run: timedatectl set-ntp true",
+            "the host's clock is %lld s %s this machine's clock", skew_s, clock_s < began_s ? "behind" : "ahead of");
 }
 
 /* Programs listen on it, which they can't on the address of a router in front of the host. */
@@ -187,15 +189,17 @@ static void judge_engine(const struct preflight *preflight, struct host *host, c
         if (is_of_node && (!preflight->request || !engine->is_alone || preflight_is_own_unit(preflight, runs)))
             continue;
         if (runs)
-            preflight_add(preflight, host, severity,
-                          is_of_node ? "use another host, or back up that deployment and delete it" : remedy,
-                          "another %s is running on the host (%s)", engine->title,
-                          *runs == '-' ? "not in a systemd unit" : runs);
+            preflight_add(
+                preflight, host, severity,
+                is_of_node ? "use another host, or back up and delete the deployment that already runs on this host"
+                           : remedy,
+                "another %s is running on the host (%s)", engine->title, *runs == '-' ? "not in a systemd unit" : runs);
         else if (enabled)
             preflight_add(preflight, host, severity, remedy, "another %s starts at boot (%s)", engine->title, enabled);
         else if (data && !engine->is_alone)
             preflight_add(preflight, host, FINDING_WARNING,
-                          "that data is not touched, but don't start the other installation on the node's ports",
+                          "memories leaves the other installation's data unchanged; don't start that installation on "
+                          "the node's ports",
                           "another %s has data in %s", engine->title, data);
         else if (data)
             preflight_add(preflight, host, severity, remedy, "another %s has data in %s", engine->title, data);
@@ -238,7 +242,7 @@ static void judge_twin(const struct preflight *preflight, struct host *host)
                           ? "the hosting driver's list of machines must give each machine a different "
                             "`private_address`, or omit that field"
                           : "list each machine once; if these are two machines, give each its own `address`",
-                      "it has the same address as %s, %s", host->twin->ssh, host->address);
+                      "the host has the same address as %s, %s", host->twin->ssh, host->address);
 }
 
 static int judge_identity(const struct preflight *preflight, struct host *host, json_object *seen)
@@ -249,12 +253,13 @@ static int judge_identity(const struct preflight *preflight, struct host *host, 
     if (host->twin)
         return failed;
     if (same && clone)
-        preflight_add(preflight, host, FINDING_UNFIT, "list each machine once", "it is the same machine as %s", same);
+        preflight_add(preflight, host, FINDING_UNFIT, "list each machine once", "the host is the same machine as %s",
+                      same);
     else if (clone)
         preflight_add(preflight, host, FINDING_UNFIT,
                       "run on the host: rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup "
                       "&& reboot",
-                      "it has the same machine id as %s", clone);
+                      "the host has the same machine id as %s", clone);
     return failed;
 }
 

@@ -184,7 +184,7 @@ static int32_t answer_unknown(struct batch *batch, const struct task *task, size
     if (batch->provider->are_rented)
         advice = "; " LOGIN_RENTED_ADVICE;
     else if (code == MEMORIES_TRANSIENT)
-        advice = "; if it is lost, see \"A host does not answer\" in docs/providers/ssh.md";
+        advice = "; if the host is permanently lost, see \"A host does not answer\" in docs/providers/ssh.md";
     else if (code == MEMORIES_DENIED)
         advice = plugin_format(call, "; make `ssh %s true` work without a prompt", task->ssh);
     if (!provider_recall(call, batch->provider, "warned", task->ssh))
@@ -206,8 +206,8 @@ static int32_t answer_unfinished(struct batch *batch, const struct task *task, s
         hint = LOGIN_RENTED_ADVICE;
     else if (code != MEMORIES_FAILED)
         hint = plugin_format(call,
-                             "continue when `ssh %s` works without a prompt; if the host is permanently lost, remove "
-                             "it with --forget of heal or delete",
+                             "continue when `ssh %s` works without a prompt; if the host is permanently lost, add "
+                             "--forget to `memories heal` or `memories delete`",
                              task->ssh);
     return plugin_operation_fail(call, index, code, task->operation->key, hint, "can't %s the node on %s: %s",
                                  verbs[task->action], task->ssh, login_problem(call, &task->login));
@@ -283,8 +283,9 @@ static void compare_rules(const struct batch *batch)
             first_sum = sum;
         } else if (sum && strncmp(sum, first_sum, strcspn(sum, "\n")) != 0) {
             plugin_log(batch->call, MEMORIES_LOG_WARNING,
-                       "%s and %s have different firewall rules, which may block a node: run memories update %s", first,
-                       task->ssh, batch->provider->deployment);
+                       "%s and %s have different firewall rules, which may block a node's traffic: run memories "
+                       "update %s",
+                       first, task->ssh, batch->provider->deployment);
             return;
         }
     }

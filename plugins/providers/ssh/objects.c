@@ -145,7 +145,8 @@ static int32_t check_failure(const struct work *work, const struct login *login,
         (has_begun && (!exit_code || strstr(problem, "No such file") || strstr(problem, "nonexistent"))))
         return MEMORIES_OK;
     return plugin_fail(work->call, strstr(problem, "Permission denied") ? MEMORIES_DENIED : MEMORIES_FAILED,
-                       work->address, "the login needs a shell with coreutils, and a directory that it may write to",
+                       work->address,
+                       "the SSH user needs a shell with coreutils, and write permission for the directory",
                        "can't use the directory on %s: %s", work->ssh, problem);
 }
 

@@ -97,8 +97,8 @@ static int32_t refuse_blind_recovery(const struct placement *placement, json_obj
             return plugin_fail(placement->call, MEMORIES_FAILED, host->where,
                                "try again when the host responds; if the host is permanently lost, list another host "
                                "instead",
-                               "node %s was not found, and may be on %s, which can't be checked", name_of(node),
-                               host->ssh);
+                               "node %s was not found, and may be on the host %s, which can't be checked",
+                               name_of(node), host->ssh);
     }
     return MEMORIES_OK;
 }
@@ -109,9 +109,11 @@ static int32_t refuse_same_id(const struct placement *placement)
     for (size_t i = 0; !json_get(placement->request, "choices") && i < placement->hosts->count; i++) {
         const struct host *host = &placement->hosts->list[i];
         if (host_guest(host, placement->layout))
-            return plugin_fail(placement->call, MEMORIES_CONFLICT, host->where, "run the command again",
-                               "%s has another deployment with this id, which was created in the same second",
-                               host->ssh);
+            return plugin_fail(
+                placement->call, MEMORIES_CONFLICT, host->where, "run the command again",
+                "%s already has another deployment with the same id, because both deployments were created "
+                "in the same second",
+                host->ssh);
     }
     return MEMORIES_OK;
 }
@@ -268,9 +270,9 @@ static int record_abandoned(const struct placement *placement, const struct host
     int failed = json_add_string(json_ensure_array(json_get(result, "choices"), "abandoned"), host->address);
     if (host->is_left || !host->guests)
         return failed;
-    const char *text =
-        plugin_format(placement->call, "%s still has a node that was replaced; to delete it with its data: %s",
-                      host->ssh, removal_line(placement));
+    const char *text = plugin_format(placement->call,
+                                     "%s still has a node that was replaced; to delete that node and its data, run: %s",
+                                     host->ssh, removal_line(placement));
     return failed || preflight_note(result, host->where, text, true);
 }
 

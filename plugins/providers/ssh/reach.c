@@ -62,9 +62,9 @@ static void judge_port(const struct preflight *preflight, struct host *host, con
     if (guest && guest != preflight_own_node(preflight, host)) {
         preflight_add(preflight, host, FINDING_CLASH,
                       port->is_shared
-                          ? "sites need this port: give that deployment a network.domain instead, or choose another "
-                            "host"
-                          : "choose another port or host, or back up that deployment and delete it; "
+                          ? "websites need this port: set network.domain in the deployment that uses the port, so that "
+                            "the port is shared, or choose another host"
+                          : "choose another port or host, or back up and delete the deployment that uses the port; "
                             "network.load_balancer.ports changes the port of a Memories Server",
                       "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
                       guest->state == LINUX_STOPPED ? "stopped " : "",
@@ -142,7 +142,8 @@ static void judge_ways_from(const struct preflight *preflight, struct host *host
                 continue;
             preflight_add(preflight, host->is_new ? host : peer, FINDING_UNFIT,
                           "give all hosts an `address` in the same network",
-                          "%s reaches %s from %s, not from its address %s", host->ssh, target, source, host->address);
+                          "%s reaches %s from %s, but that source address should be the host's own address %s",
+                          host->ssh, target, source, host->address);
             return;
         }
     }
@@ -187,10 +188,11 @@ int32_t reach_judge(const struct preflight *preflight, json_object *choices)
 
 static void warn_of_closed(const struct preflight *preflight, struct host *host, const char *authority)
 {
-    const char *remedy = login_is_direct(preflight->call, preflight->provider, host->ssh)
-                             ? remedy_for_closed(preflight, host, strrchr(authority, ':') + 1)
-                             : "behind a jump host this may be expected; if clients reach the host at another "
-                               "address, set that address as its `access_address`";
+    const char *remedy =
+        login_is_direct(preflight->call, preflight->provider, host->ssh)
+            ? remedy_for_closed(preflight, host, strrchr(authority, ':') + 1)
+            : "an unreachable port may be normal behind a jump host; if clients reach the host at another "
+              "address, set that address as the host's `access_address`";
     preflight_add(preflight, host, FINDING_WARNING, remedy, "this machine can't reach %s", authority);
 }
 

@@ -144,7 +144,9 @@ static bool overlap(const char *one, const char *other)
 
 int32_t sites_judge(const struct preflight *preflight, struct host *host)
 {
-    static const char remedy[] = "choose another name or host, or remove the name from that deployment";
+    static const char remedy[] =
+        "choose another domain name or host, or remove the name from the deployment that already "
+        "uses it";
     AUTO_JSON json_object *names = list_names(json_get(preflight->request, "spec"));
     struct held_name held;
     for (const char *cursor = host->login->result->output; next_held(preflight, &cursor, &held);)

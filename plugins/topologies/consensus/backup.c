@@ -112,7 +112,7 @@ static int32_t name_database(struct cluster *cluster, const struct member *membe
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name) | warn_of_survivor(cluster, member, result);
     if (purge_covers_backups(cluster))
-        failed |= warn_of_history(cluster, "it is an uncompacted copy of the member's database file", result);
+        failed |= warn_of_history(cluster, "the backup is an uncompacted copy of the member's database file", result);
     json_object *read = json_set_new_object(result, "read");
     const char *whole = plugin_format(cluster->call, "%s%s", condition_for_reading(cluster, member), script);
     failed |= !whole || json_set_string(read, "node", member->name) || json_set_string(read, "script", whole);
@@ -223,7 +223,7 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
     if (strcmp(member->state, "ready") != 0)
         return plugin_fail(call, MEMORIES_CONFLICT, NULL,
                            plugin_format(call, "start the node with: memories start %s", cluster.deployment),
-                           "only the member %s may have the data of %s, but that member is %s", member->name,
+                           "only the member %s may still have the data of %s, but that member is %s", member->name,
                            cluster.deployment, member->state);
     if (!member->answered)
         return name_database(&cluster, find_furthest(&cluster, member));

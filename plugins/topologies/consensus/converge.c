@@ -191,7 +191,7 @@ static int32_t finish(struct cluster *cluster, const struct server_findings *ser
     const char *shortage = space_shortage(cluster);
     if (shortage || !takes_writes)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s is full: %s; %s", cluster->deployment,
-                   shortage ? shortage : "it has the alarm NOSPACE", space_growth_hint(cluster));
+                   shortage ? shortage : "etcd has raised the alarm NOSPACE", space_growth_hint(cluster));
     if (cluster->is_denied)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s", cluster_denial_warning(cluster));
     return cluster->out_of_memory ? plugin_no_memory(call) : done(cluster, servers);

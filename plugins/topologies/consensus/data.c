@@ -117,7 +117,7 @@ int32_t data_fail_lost(struct cluster *cluster)
                                      "save the data with `memories backup %s FILE`, then restore it to all members "
                                      "with `memories restore %s FILE`",
                                      id, id),
-                       "most members of %s have lost their data, which %s %s", id, holder->name,
+                       "most members of %s have lost their data; %s %s the data", id, holder->name,
                        holder->answered ? "still has" : "may still have");
 }
 

@@ -47,7 +47,7 @@ static int32_t check_algorithm(const struct wish *wish)
     if (!algorithm || !strcmp(algorithm, "raft"))
         return MEMORIES_OK;
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.algorithm",
-                       "set the key to raft, or remove it", "expected raft, found \"%s\"", algorithm);
+                       "set `algorithm` to raft, or remove that key", "expected raft, found \"%s\"", algorithm);
 }
 
 static bool is_dns_label(const char *name)

@@ -32,8 +32,8 @@ int32_t plan_balancer(struct balancer_setup *plan, struct spec *spec, int client
     if (!json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.load_balancer",
                            "add `server: {}`, or remove this key and give etcd's clients all endpoints",
-                           "the load balancer of a consensus cluster is for the Memories Server, but this cluster "
-                           "has no server; etcd's clients choose a member themselves");
+                           "the load balancer of a consensus cluster is for the Memories Server only, and this cluster "
+                           "has no server; etcd clients choose a member themselves");
     const struct balancer_offer offer = server_offer(spec, "%a");
     const struct balancer_options wish = { &offer, 1, BALANCER_NODE_DIRECTORY, .shares_ports = true };
     int32_t code =

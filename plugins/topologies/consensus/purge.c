@@ -113,7 +113,7 @@ static int32_t check_cluster(struct purge *purge)
                                     "enable purging with a rolling restart: memories update %s --set "
                                     "consensus.purge_after_s=%d",
                                     cluster->deployment, PURGE_AFTER_S),
-                      "its members are configured to keep old write-ahead log files");
+                      "the etcd members are configured to keep old write-ahead log files");
     if (cluster->has_users)
         return refuse(cluster, MEMORIES_UNSUPPORTED, "disable authentication during the purge: etcdctl auth disable",
                       "etcd's authentication is enabled");
@@ -208,7 +208,7 @@ static int32_t end_log_files(struct purge *purge)
     if (bytes >= LOG_FILE_BYTES)
         return MEMORIES_OK;
     if (!space_has_room(cluster)) /* etcd refuses any transaction then */
-        return refuse(cluster, MEMORIES_QUOTA, space_growth_hint(cluster), "its database is full");
+        return refuse(cluster, MEMORIES_QUOTA, space_growth_hint(cluster), "the etcd database is full");
     if (!bytes)
         remember(purge, "last_index", (int64_t)cluster->leader->index);
     const char *body = plugin_format(cluster->call,
@@ -216,7 +216,7 @@ static int32_t end_log_files(struct purge *purge)
                                      "\"success\":[{\"request_delete_range\":" ETCD_OWN_KEY "}]}",
                                      PADDING_BYTES / 3 * 4, 0);
     int32_t code = MEMORIES_OK;
-    purge->message = "filling the last file of the write-ahead log";
+    purge->message = "padding the current write-ahead log file, so that etcd starts a new one";
     for (int i = 0; !code && !purge->pause_ms && i < PADDINGS_PER_STEP; i++)
         code = propose(purge, "/v3/kv/txn", body, 1, "paddings");
     return code;
@@ -229,7 +229,7 @@ static int32_t cause_snapshots(struct purge *purge)
     if (recall(purge, "entries") > (count ? count : DEFAULT_SNAPSHOT_COUNT) + ENTRIES_IN_MEMORY)
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;
-    purge->message = "advancing the write-ahead log to the next snapshot";
+    purge->message = "adding entries to the write-ahead log, so that etcd takes its next snapshot";
     for (int i = 0; !code && !purge->pause_ms && i < ROUNDS_PER_STEP; i++)
         code = propose(purge, "/v3/kv/deleterange", ETCD_OWN_KEY, ENTRIES_AT_ONCE, "entries");
     return code;

@@ -78,7 +78,7 @@ uint64_t space_limit_bytes(const struct cluster *cluster)
 static const char *describe_use(struct cluster *cluster)
 {
     return cluster_format(cluster,
-                          "etcd uses %s, and the server accepts notes only up to %s, which is %d %% of "
+                          "etcd uses %s, and the server accepts notes only until etcd uses %s, which is %d %% of "
                           "etcd's quota",
                           space_text(cluster, space_used_bytes(cluster)),
                           space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT);
@@ -89,7 +89,7 @@ const char *space_shortage(struct cluster *cluster)
     const struct member *member = space_largest(cluster);
     if (space_has_room(cluster))
         return space_used_bytes(cluster) + SLACK_BYTES < space_limit_bytes(cluster) ? NULL : describe_use(cluster);
-    return cluster_format(cluster, "the database of %s has %s, and the quota is %s", member->name,
+    return cluster_format(cluster, "the database of %s takes up %s, and the quota is %s", member->name,
                           space_text(cluster, member->db_size_bytes), space_text(cluster, cluster->quota_bytes));
 }
 
@@ -152,10 +152,10 @@ const char *space_warning(struct cluster *cluster)
     uint64_t percent = member->db_size_bytes * 100 / cluster->quota_bytes;
     if (percent < WARNING_PERCENT)
         return NULL;
-    return cluster_format(cluster,
-                          "the database of %s has %s, %" PRIu64 " %% of the quota at which etcd refuses writes; %s",
-                          member->name, space_text(cluster, member->db_size_bytes), percent,
-                          cluster_keep(cluster, advise(cluster, member)));
+    return cluster_format(
+        cluster, "the database of %s takes up %s, %" PRIu64 " %% of the quota at which etcd refuses writes; %s",
+        member->name, space_text(cluster, member->db_size_bytes), percent,
+        cluster_keep(cluster, advise(cluster, member)));
 }
 
 /* ---- Alarms ---- */

@@ -72,7 +72,7 @@ static const char *advise_minority(struct cluster *cluster)
 static struct judgement judge_split(struct cluster *cluster, const struct member *outvoted)
 {
     const char *message = plugin_format(cluster->call,
-                                        "most members have formed a new cluster without the data, which %s %s: %s",
+                                        "most members have formed a new cluster without the data; %s %s the data: %s",
                                         outvoted->name, outvoted->answered ? "still has" : "may still have",
                                         cluster_way_out(cluster));
     return (struct judgement){ "unavailable", cluster_keep(cluster, message) };

@@ -9,7 +9,8 @@ static int32_t act_on_primary(const struct postgres *cluster)
         json_says(cluster->request, "action", "drop") ? postgres_find_user(cluster, database, NULL) : NULL;
     if (user)
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
-                           "first delete the deployment that uses the database, or change its `uses`",
+                           "first delete the deployment that uses the database, or remove the database from that "
+                           "deployment's `uses` key",
                            "%s uses the database %s", user, database);
     if (!cluster->primary)
         return postgres_refuse(cluster, cluster->deployment, "has no primary");

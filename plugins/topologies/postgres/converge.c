@@ -72,7 +72,7 @@ static int32_t open_topologies(const struct postgres *cluster, const char **wait
     int32_t code = postgresql_run(POSTGRES_ON(cluster, cluster->primary), "open_topologies", 0, &result);
     if (!code && result->exit_code)
         plugin_log(cluster->call, MEMORIES_LOG_WARNING,
-                   "applications may lack their privileges for postgis_topology: %s",
+                   "applications may lack the privileges to use the extension postgis_topology: %s",
                    plugin_run_problem(cluster->call, result));
     return code;
 }

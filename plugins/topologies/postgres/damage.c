@@ -87,7 +87,7 @@ static int32_t require_sound(const struct postgres *cluster, const struct node *
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,
                            "%s has damaged pages (checksum failures), so no standby can copy its data", source->name);
     if (result->exit_code == EXIT_NO_BASE_BACKUP)
-        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "fix that problem, and run the command again",
+        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "fix the reported problem, and run the command again",
                            "no standby can copy the data of %s: %.*s", source->name,
                            (int)strcspn(result->messages, "\n"), result->messages);
     if (result->error_code == MEMORIES_TIMEOUT && result->reached)
@@ -125,7 +125,8 @@ static int32_t require_spare_copy(const struct postgres *cluster, json_object *l
                                      "first repair the other nodes with: memories heal %s; then replace one node at a "
                                      "time",
                                      cluster->deployment),
-                       "%s has an intact copy of the data, and fewer than two other intact copies would remain",
+                       "%s has an intact copy of the data, and fewer than two other intact copies would remain "
+                       "without that node",
                        replaced->name);
 }
 
@@ -151,7 +152,7 @@ int32_t postgres_check_source(const struct postgres *cluster, json_object *leavi
 
 /* ---- Standbys that can't follow ---- */
 
-static const char diverged[] = "its write-ahead log has diverged from the primary's, and was not rewound";
+static const char diverged[] = "the standby's write-ahead log has diverged from the primary's, and was not rewound";
 
 static bool is_cloning(const struct node *node)
 {

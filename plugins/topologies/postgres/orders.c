@@ -106,9 +106,9 @@ static int32_t report_problems(const struct postgres *cluster, json_object *prob
         bool counts = user ? json_says(json_get(cluster->accounts, user), "name", name)
                            : is_for_accounts || text_equals(name, "template1");
         if (counts)
-            return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, NULL, "the role or database %s: %s", name,
-                               json_object_get_string(problem));
-        plugin_log(cluster->call, MEMORIES_LOG_WARNING, "the role or database %s: %s", name,
+            return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, NULL, "can't set up the role or database %s: %s",
+                               name, json_object_get_string(problem));
+        plugin_log(cluster->call, MEMORIES_LOG_WARNING, "can't set up the role or database %s: %s", name,
                    json_object_get_string(problem));
     }
     return MEMORIES_OK;
@@ -174,5 +174,5 @@ int32_t postgres_upgrade(const struct postgres *cluster, const char **waiting)
     if (code || !failure || postgres_major_version(cluster->primary) >= wanted)
         return code;
     return plugin_fail(cluster->call, MEMORIES_FAILED, "config.postgres.version",
-                       "fix that problem, and run the update again", "%s", failure);
+                       "fix the reported problem, and run the update again", "%s", failure);
 }

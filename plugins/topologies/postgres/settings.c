@@ -188,7 +188,8 @@ int32_t postgres_check_update(const struct postgres *cluster)
     if (!json_get(wanted, "version") && json_get(proven, "version") && postgres_tag(cluster->primary, "lineages"))
         return plugin_fail(cluster->call, MEMORIES_INVALID, "config.postgres.version",
                            "set postgres.version to the upgraded version in the configuration file",
-                           "the data was upgraded to PostgreSQL %d, but a new node would not install that version",
+                           "the data was upgraded to PostgreSQL %d, but with this configuration a new node would not "
+                           "install that version",
                            present);
     bool is_ready = !postgres_first_problem(cluster) && json_count(json_get(spec, "nodes")) == cluster->count;
     if (json_get_int(wanted, "version", 0) > present && !is_ready)

@@ -100,7 +100,7 @@ static const char *find_outage(const struct postgres *cluster)
                    ? NULL
                    : "commits wait for a synchronous standby";
     if (!plugin_etcd_has_quorum(cluster->etcd))
-        return "there is no primary without a majority of the nodes";
+        return "there is no primary, because electing one requires a majority of the nodes";
     return "there is no primary: only the previous primary or a synchronous standby can take over";
 }
 

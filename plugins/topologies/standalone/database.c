@@ -146,11 +146,12 @@ int32_t database_expand(struct spec *spec, json_object *workload)
     if (is_on_node && json_get(json_get(json_get(spec->request, "used"), "environment"), "DATABASE_URL"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
                            "remove workload.database; the update then moves the data to the PostgreSQL cluster",
-                           "both this key and config.uses set DATABASE_URL");
+                           "both workload.database and config.uses set DATABASE_URL");
     if (is_on_node && route_of(spec))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
                            "deploy a PostgreSQL cluster instead, and list the cluster first in config.uses",
-                           "a node can't have both workload.database and a route to a deployment in config.uses");
+                           "a node can't have both workload.database and a route to a database deployment listed in "
+                           "config.uses");
     if (is_on_node || route_of(spec))
         add_file(spec, workload, PROGRAM, "content", script_postgresql_single);
     if (route_of(spec))
@@ -242,8 +243,9 @@ int32_t standalone_act(struct memories_call *call, const char *text)
     if (!request)
         return MEMORIES_INTERNAL;
     if (!has_database(json_get(request, "spec")))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL,
-                           "if the database comes from `uses`, run the action on the deployment named there",
-                           "the workload has no `database`");
+        return plugin_fail(
+            call, MEMORIES_UNSUPPORTED, NULL,
+            "if the database belongs to a deployment listed in `uses`, run the action on that deployment",
+            "the workload has no `database`");
     return postgresql_act(&(struct postgresql_node){ call, request, NODE, SERVICE });
 }

@@ -58,15 +58,16 @@ static int choose_first_slot(const struct spec *spec)
 static const char *find_obstacle(const struct choice *choice)
 {
     if (!choice->program)
-        return "no service sets PORT in its own environment to a port of workload.ports";
+        return "no service sets the variable PORT, in its own `environment`, to one of the ports in "
+               "workload.ports";
     if (json_get(json_get(choice->program, CONTAINER), "published"))
-        return "the container publishes another port on the node besides PORT";
+        return "the container publishes another port on the node besides the one in the variable PORT";
     if (choice->health_port && choice->health_port != choice->port)
         return "workload.health.port differs from PORT";
     if (choice->port_count > 1 && json_count(json_get_array(choice->workload, "services")) < 2)
-        return "the program uses another port besides PORT";
+        return "the program uses another port besides the one in the variable PORT";
     if (balancer_is_wanted(choice->spec) && !balancer_takes(choice->spec, choice->port))
-        return "neither a site nor the load balancer routes requests to PORT";
+        return "neither a site nor the load balancer routes requests to the port in the variable PORT";
     if (is_listed(choice, choice->first_slot) || is_listed(choice, choice->first_slot + 1))
         return "workload.ports contains one of the two ports that the old and new versions would use";
     return NULL;
@@ -87,7 +88,8 @@ int32_t overlap_choose(struct spec *spec, json_object *workload, const int *port
     const char *obstacle = find_obstacle(&choice);
     if (obstacle && is_demanded)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap",
-                           "remove that obstacle, or remove this key", "two versions can't run at once: %s", obstacle);
+                           "change the configuration so that two versions can run at once, or remove update.overlap",
+                           "two versions can't run at once: %s", obstacle);
     if (obstacle)
         return MEMORIES_OK;
     if (!balancer_is_wanted(spec))

@@ -53,7 +53,7 @@ static int32_t read_health(struct wish *wish)
         return MEMORIES_OK;
     if (!wish->health_port)
         return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.health",
-                           "add port, or list the workload's ports in config.workload.ports",
+                           "set workload.health.port, or list the workload's ports in config.workload.ports",
                            "expected a port to check, found none");
     if (wish->port_count == 1 || wish->health_path) /* a port beside the only listed one is for the check alone */
         sites_prefer_port(wish->spec, wish->port_count == 1 ? wish->ports[0] : wish->health_port);
@@ -77,8 +77,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     spec_let_ports_move(spec);
     bool uses = json_count(json_get(spec->config, "uses"));
     if (uses && !wish->workload)
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.uses", "add a workload, or remove the key",
-                           "the Memories Server can't use another deployment");
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.uses", "add a workload, or remove the key `uses`",
+                           "the Memories Server can't use another deployment: `uses` requires a workload");
     if (json_get(spec->config, "postgres") && !json_get(wish->workload, "database"))
         spec_warn(spec, "config.postgres has no effect without workload.database");
     if (!wish->workload) {

@@ -263,7 +263,8 @@ static int32_t probe_node(struct probe *probe, struct memories_call *call, const
     probe->status_below = json_get_int(health, "status_below", STATUS_BELOW);
     probe->up_ms = json_get_int(node, "up_ms", -1);
     if (!probe->name || !probe->state)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has no node with name and state");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the request to the topology plugin lacks a node with the fields `name` and `state`");
     return probe_workload(probe);
 }
 

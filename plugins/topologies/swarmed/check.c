@@ -65,7 +65,8 @@ static int32_t check_engine_port(struct check *check)
     if (!is_new(check, "engine_port") || !is_switched_on(swarm) || begins_again(check))
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.engine_port",
-                       plugin_format(swarm->call, "run memories stop %s, then this update, then memories start %s",
+                       plugin_format(swarm->call,
+                                     "run memories stop %s, then repeat this update, then run memories start %s",
                                      swarm->deployment, swarm->deployment),
                        "the Docker engines listen on port %d, and must all change to port %d at the same time",
                        json_object_get_int(setting_of(swarm->spec, "engine_port")),
@@ -82,12 +83,13 @@ static int32_t check_address_pool(struct check *check)
     const char *present = json_object_get_string(told ? told : setting_of(swarm->spec, "address_pool"));
     if (code || json_object_equal(told, setting_of(check->wanted, "address_pool")))
         return code;
-    return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.address_pool",
-                       plugin_format(swarm->call,
-                                     "keep address_pool: %s; or save the data with memories backup, and create "
-                                     "another swarm with: memories deploy FILE --from BACKUP",
-                                     present),
-                       "Docker can't change the address pool of an existing swarm; the current pool is %s", present);
+    return plugin_fail(
+        swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.address_pool",
+        plugin_format(swarm->call,
+                      "keep `address_pool: %s`, or save the data with memories backup and create another swarm "
+                      "with: memories deploy FILE --from BACKUP",
+                      present),
+        "Docker can't change the address pool of an existing swarm; the current pool is %s", present);
 }
 
 static int32_t check_archives(struct check *check)

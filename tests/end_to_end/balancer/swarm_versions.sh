@@ -46,7 +46,7 @@ under_load "version that crashes, 3 replicas" "$shop" under_load "version that c
 all_are_well
 
 under_load "version that answers 500, 3 replicas" "$shop" under_load "deaf version, 1 replica" "$solo" \
-    fails_with "after 15 s its new task still fails the health check of port" \
+    fails_with "after 15 s, the new task still fails the health check of port" \
     memories update swarm "$(versions error deaf)"
 all_are_well
 

@@ -92,7 +92,7 @@ works one green
 
 # Keys that are in use are warned of. A defragmentation packs them closer, but in the end only a larger quota helps.
 count=0
-until has_status one "Warning: the database of node1 has"; do write one "key$((count += 1))"; done
+until has_status one "Warning: the database of node1 takes up"; do write one "key$((count += 1))"; done
 while memories defragment one >"$test_dir/defragmented" 2>&1; do
     while write one "key$((count += 1))"; do :; done
 done

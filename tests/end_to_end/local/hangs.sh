@@ -43,9 +43,10 @@ done
 
 echo "the balancer"
 master() { pgrep -P "$(supervisor balancer)"; }
-is_healed "the load balancer is unresponsive: its HAProxy was suspended by a signal" "$(pgrep -P "$(master)")"
-is_healed "the load balancer is unresponsive: its HAProxy was suspended by a signal" "$(master)" "$(pgrep -P "$(master)")"
-is_healed "the load balancer is unresponsive: its supervisor does not respond" "$(supervisor balancer)"
+is_healed "the load balancer is unresponsive: the HAProxy process was suspended by a signal" "$(pgrep -P "$(master)")"
+is_healed "the load balancer is unresponsive: the HAProxy process was suspended by a signal" \
+    "$(master)" "$(pgrep -P "$(master)")"
+is_healed "the load balancer is unresponsive: the supervisor process does not respond" "$(supervisor balancer)"
 
 echo "the programs of a node"
 is_healed "memories-gateway on node1 is suspended by a signal" "$(program --ingress)"

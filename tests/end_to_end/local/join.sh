@@ -45,7 +45,7 @@ expect 3 memories deploy "$srcdir/examples/standalone.yaml" --provider local --n
 contains "$err" "that deployment has isolation: process"
 contains "$err" "isolation: namespace"
 expect 0 memories update plain --set network.join='[plain]'
-contains "$err" "this key is not needed"
+contains "$err" "network.join is not needed"
 expect 0 memories delete plain
 
 # The one that names the other reaches it, by name and by address, though both have the same private addresses.

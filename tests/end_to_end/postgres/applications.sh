@@ -62,7 +62,7 @@ expect 0 memories action db switchover
 equal "$(sql_of shop "INSERT INTO orders (item) VALUES ('milk') RETURNING id")" 2
 equal "$(sql_of shop 'SELECT user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')" 'shop|t'
 expect 3 memories update shop --set workload.database=postgresql
-contains "$err" "both this key and config.uses"
+contains "$err" "both workload.database and config.uses"
 expect 1 memories rollback shop 1
 contains "$err" "lacks the data that was written to the cluster"
 

@@ -16,7 +16,7 @@ postgres_sql db 'INSERT INTO orders VALUES (2)'
 obstacle=$(postgres_output db "$(postgres_node db primary)" data_directory)/postgres/data/unreadable
 mkdir -m 0 "$obstacle"
 expect 1 memories start db --timeout 150
-contains "$err" "memories: $previous: its write-ahead log has diverged from the primary's"
+contains "$err" "memories: $previous: the standby's write-ahead log has diverged from the primary's"
 contains "$err" "memories heal"
 memories status db | finds -F "gives the node a new copy"
 

@@ -32,12 +32,12 @@ for wrong in -V root@-V '"host1 true"' '"host1:22"' '"ssh://"' root@; do
 done
 plan 3 'guest@host2, host1, host1, admin@10.0.0.11'
 contains "$out$err" "host1 (a spare): the host is listed twice"
-contains "$out$err" "it has the same address as host1, 10.0.0.11"
+contains "$out$err" "the host has the same address as host1, 10.0.0.11"
 contains "$out$err" "- guest@host2: "
 [ ! -e /proc/net/if_inet6 ] || plan 0 '{ssh: "admin@fd00::11", address: 10.0.0.11}'
 on_host 1 "sed -i '1i echo welcome; printf back' /home/admin/.bashrc"
 plan 0 admin@host1
-contains "$out$err" "its login prints text"
+contains "$out$err" "the host's login prints text"
 
 echo "that text does not get into a backup"
 expect 0 memories deploy app.yaml --name greeted

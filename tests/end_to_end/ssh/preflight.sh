@@ -43,7 +43,8 @@ equal "$(echo "$err" | grep -c '^  - ')" 4
 
 echo "addresses"
 plan 1 '{ssh: host1, address: 10.0.0.77}, host3, {ssh: admin@host3, address: 10.0.0.33}'
-tells "10.0.0.77 is not assigned to any interface of the host" 'address: 10.0.0.11}' "admin@host3: it is the same machine as host3"
+tells "10.0.0.77 is not assigned to any interface of the host" 'address: 10.0.0.11}' \
+    "admin@host3: the host is the same machine as host3"
 
 echo "doctor tries the logins as the agent would"
 expect 0 memories doctor ssh --set 'hosts=[admin@host1]'
@@ -105,7 +106,7 @@ on_host 2 'nft "table inet own { chain input { type filter hook input priority 0
 on_host 1 cat /etc/machine-id | on_host 3 'cat >/etc/machine-id'
 plan 1 'admin@host1, host2, host3'
 tells "admin@host1: another etcd is running on the host (etcd.service)" "port 2380/tcp is taken by etcd (etcd.service)" \
-    "admin@host1 can't reach 10.0.0.12:2380" "host3: it has the same machine id as admin@host1"
+    "admin@host1 can't reach 10.0.0.12:2380" "host3: the host has the same machine id as admin@host1"
 printf %s "$err" | lacks "this machine can't reach"
 on_host 1 'systemctl stop etcd && mkdir -p /var/lib/docker/volumes/photos'
 expect 1 memories doctor ssh --set 'hosts=[host1, host3]'

@@ -164,7 +164,7 @@ now=$document
 contains "$now" "1 of 3 managers respond and 2 are needed: nothing can be changed"
 contains "$now" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories heal swarm
-contains "$err" "1 of 3 managers respond and 2 are needed: no node can be removed from the swarm"
+contains "$err" "1 of 3 managers respond and 2 are needed for a quorum: no node can be removed from the swarm"
 contains "$err" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories scale swarm --worker-nodes 2
 contains "$err" "node with: memories heal $id"

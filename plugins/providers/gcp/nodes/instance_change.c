@@ -198,7 +198,8 @@ static int32_t compose_switch(struct objects *objects, struct object *object, st
     if (path)
         *request = compute_action(objects->call, path, object->operation->power_on ? start : "stop", NULL);
     else /* one of a bulk request, before any list has shown it */
-        object_fail_with(objects, object, MEMORIES_FAILED, "run the command again when instances can be listed",
+        object_fail_with(objects, object, MEMORIES_FAILED,
+                         "run the command again when Google Cloud can list the project's instances",
                          "the instance can't be started or stopped, because its zone is not known yet");
     return MEMORIES_OK;
 }

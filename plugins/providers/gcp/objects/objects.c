@@ -197,7 +197,8 @@ static void take_question(struct objects *objects, struct object *object, const 
     } else {
         object_fail_with(objects, object, MEMORIES_CONFLICT,
                          "choose another name in the configuration, or remove the existing resource",
-                         "the project's %s already include %s, which does not belong to this deployment", noun, name);
+                         "the project's %s already include one named %s, which does not belong to this deployment",
+                         noun, name);
     }
 }
 

@@ -120,7 +120,8 @@ static int32_t check_change(struct preparation *preparation, const struct demand
                          type, present);
     if (text_equals(present, "pd-extreme") && !strcmp(type, present) && disk_speed_differs(disk, earlier))
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "keep the previous iops; only the performance of a hyperdisk can be changed",
+                           "keep the previous value of `iops`; Google Cloud can change the performance only of "
+                           "Hyperdisk volumes",
                            "Google Cloud can't change the iops of a %s disk of type pd-extreme", role);
     return MEMORIES_OK;
 }

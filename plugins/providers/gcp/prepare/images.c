@@ -52,17 +52,18 @@ static int32_t take_image(struct preparation *preparation, size_t which, const s
     const char *architecture = json_get_string(question->answer, "architecture");
     if (question->reason == REASON_NOT_FOUND)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "correct the image, or remove the key to use Ubuntu 24.04", "there is no image %s", asked);
+                           "correct the image name, or remove the key `image` to use Ubuntu 24.04",
+                           "there is no image %s", asked);
     if (question->error.code)
         return plugin_host->fail(preparation->call, &question->error);
     if (architecture && strcmp(architecture, architectures[which].googles) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "choose another image or machine_type, or remove the key image",
-                           "the image %s is for %s, and the nodes are %s", asked, architecture,
+                           "choose another `image` or `machine_type`, or remove the key `image`",
+                           "the image %s is for %s, but the nodes' CPU architecture is %s", asked, architecture,
                            architectures[which].name);
     if (image_answer_is_withdrawn(question))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "use the image's family (projects/P/global/images/family/F), or remove the key image",
+                           "use the image's family (projects/P/global/images/family/F), or remove the key `image`",
                            "the image %s is obsolete, and Google Cloud no longer creates machines from it", asked);
     if (strstr(asked, "projects/debian-cloud/"))
         preparation_note(preparation, "config.image", "%s may lack cloud-init, without which nothing runs on the nodes",

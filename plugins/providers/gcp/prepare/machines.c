@@ -347,7 +347,7 @@ int32_t machines_choose(struct preparation *preparation)
         struct demand *demand = &preparation->demands[i];
         if (demand->zone && !prepare_has_zone(preparation, demand->zone))
             return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                               "choose another zone, or remove the key zone", "%s is not a zone of the region %s",
+                               "choose another zone, or remove the key `zone`", "%s is not a zone of the region %s",
                                demand->zone, preparation->region);
         if (i && is_alike(demand, demand - 1)) {
             demand->chosen_type = demand[-1].chosen_type;

@@ -210,7 +210,7 @@ static int32_t check_subnets_free(struct preparation *preparation)
         taker = find_taker(preparation, block);
         if (taker)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr",
-                               "give a CIDR block that is free in the network, or remove the key",
+                               "set network.cidr to a CIDR block that is free in the network, or remove that key",
                                "%s is not free: it overlaps the network's subnet %s", cidr, taker);
     }
     return MEMORIES_OK;
@@ -220,8 +220,8 @@ static int32_t take_network(struct preparation *preparation, const char *path)
 {
     int32_t code = json_get_string(preparation->cloud->config, "subnetwork")
                        ? plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_network",
-                                     "remove vpc_network: the subnet determines the network",
-                                     "both a subnetwork and a vpc_network are given")
+                                     "remove `vpc_network`: the key `subnetwork` already determines the network",
+                                     "the configuration sets both `subnetwork` and `vpc_network`")
                        : ask_network(preparation, path);
     if (code)
         return code;

@@ -132,7 +132,7 @@ int32_t permissions_check(struct preparation *preparation)
     bool may_list = listing.reason != REASON_PERMISSION;
     if (!code && !may_list && needs.may_change_speed) {
         preparation_note(preparation, "permissions",
-                         "the disks keep their current performance settings: changing them requires "
+                         "the disks keep their current performance settings: changing them requires the permissions "
                          "compute.disks.get, .list and .update");
         preparation_stress_note(preparation);
     }

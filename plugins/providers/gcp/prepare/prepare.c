@@ -114,8 +114,8 @@ static int32_t judge_networks(struct preparation *preparation, const struct ques
                                deployment, own);
         if (text_equals(own, name))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, "config.network.vpc_name",
-                               "choose another name, or remove the key; to put nodes into an existing network, set "
-                               "config.subnetwork or config.vpc_network",
+                               "choose another name for vpc_name, or remove that key; to put nodes into an existing "
+                               "network, set config.subnetwork or config.vpc_network",
                                "the project %s already has a network %s%s%s", gcp_preparing(preparation)->project, name,
                                of ? ", which belongs to the deployment " : "", of ? of : "");
     }

@@ -230,8 +230,9 @@ static int32_t refuse(struct preparation *preparation, const struct shortage *sh
     if (code)
         return code;
     return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
-                       "the project %s may have %.0f %s in %s, %.0f are in use, and the nodes need %.0f more", project,
-                       json_get_double(shortage->quota, "limit"), metric, shortage->place,
+                       "according to its quota, the project %s may have %.0f %s in %s, %.0f are in use, and the "
+                       "nodes need %.0f more",
+                       project, json_get_double(shortage->quota, "limit"), metric, shortage->place,
                        json_get_double(shortage->quota, "usage"), shortage->needed);
 }
 

@@ -117,10 +117,13 @@ static int32_t refuse_port(const char *address, uint16_t port, enum port_state s
         return problem_hint(problem, "stop the program that listens there: ss -ltnp src %s:%u", address, port);
     }
     port_problem(problem, state, port);
-    return problem_hint(problem, "%s; or give the load balancer another port, as in ports: [{port: %u, to: %u}]",
-                        state == PORT_DENIED ? "run as root"
-                                             : "make that program listen on one address only (in a workload, use %a)",
-                        port == EXAMPLE_PORT ? EXAMPLE_PORT + 1u : EXAMPLE_PORT, port);
+    return problem_hint(
+        problem, "%s; or give the load balancer another port, as in ports: [{port: %u, to: %u}]",
+        state == PORT_DENIED
+            ? "run as root"
+            : "make the program that uses the port listen on one address only (in a workload, %a stands "
+              "for the node's address)",
+        port == EXAMPLE_PORT ? EXAMPLE_PORT + 1u : EXAMPLE_PORT, port);
 }
 
 /* own: the ports on which the balancer may listen now. */

@@ -119,13 +119,13 @@ static bool describe_failure(const char *check, const char *code, char *text, si
     if (!strcmp(check, "INI") || strstr(check, "OK"))
         return false;
     if (!strcmp(check, "L7STS"))
-        snprintf(text, size, "its health check returns status %s", code);
+        snprintf(text, size, "the node's health check returns status %s", code);
     else if (strstr(check, "TOUT"))
-        snprintf(text, size, "its health check timed out");
+        snprintf(text, size, "the node's health check timed out");
     else if (!strcmp(check, "L4CON"))
-        snprintf(text, size, "it accepts no connection for the health check");
+        snprintf(text, size, "the node accepts no connection for the health check");
     else
-        snprintf(text, size, "its health check fails with %s", check);
+        snprintf(text, size, "the node's health check fails with %s", check);
     return true;
 }
 
@@ -172,11 +172,11 @@ const char *balancer_find_hang(const char *directory)
     struct problem error;
     AUTO_JSON json_object *status = node_status(directory, LOOK_TIMEOUT_S * 1000, &error);
     if (!status && error.code == MEMORIES_TIMEOUT)
-        return "its supervisor does not respond";
+        return "the supervisor process does not respond";
     if (json_says(json_at(json_get_array(status, "services"), 0), "state", "halted"))
-        return "its HAProxy was suspended by a signal";
+        return "the HAProxy process was suspended by a signal";
     bool is_late;
     free(ask((struct haproxy_request){ directory, STATS_SOCKET, "show version", .timeout_s = LOOK_TIMEOUT_S },
              &is_late));
-    return is_late ? "its HAProxy does not respond" : NULL;
+    return is_late ? "the HAProxy process does not respond" : NULL;
 }

@@ -63,8 +63,9 @@ int32_t balancer_check_sites(struct preparation *preparation)
         port_problem(problem, state, ports[i]);
         problem_where(problem, "config.network");
         if (state == PORT_DENIED)
-            problem_hint(problem, "a domain requires this port: run as root, or allow all users to use it with "
-                                  "sysctl net.ipv4.ip_unprivileged_port_start=80");
+            problem_hint(problem,
+                         "network.domain requires this port: run as root, or allow all users to use the port with "
+                         "sysctl net.ipv4.ip_unprivileged_port_start=80");
         return problem->code;
     }
     return 0;

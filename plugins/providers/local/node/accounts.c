@@ -111,7 +111,7 @@ static int32_t part_mounts(struct problem *error)
     if (!unshare(CLONE_NEWNS) && !mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
         return MEMORIES_OK;
     problem_set_errno(error, errno, "can't set up the mounts that the node needs to run a service as another user");
-    return problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
+    return problem_hint(error, "run as root on a machine that allows a mount namespace, or set `user: root`");
 }
 
 /* The directories get the modes that they have on a cloud, unless an account has chosen another one. */

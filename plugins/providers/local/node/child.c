@@ -217,7 +217,8 @@ pid_t child_start(const struct child_setup *setup, char *const *command, char *c
         return child;
     problem_set_errno(error, reason, "%s: can't execute %s%s%s", what, program, user ? " as " : "", user ? user : "");
     if (user && reason == EACCES)
-        problem_hint(error, "put the program where this account can reach and execute it, or set user: root");
+        problem_hint(error,
+                     "put the program where the service's account can reach and execute it, or set `user: root`");
     else
         advise(error, reason, program);
     return -1;

@@ -72,5 +72,7 @@ void firewall_watch_run(int watch, int directory, struct log_file *log, bool *ha
 
     *has_failed = !repair(directory);
     if (*has_failed)
-        log_file_printf(log, "the firewall was changed, and can't be loaded again; restart the node");
+        log_file_printf(log,
+                        "the node's firewall rules were changed, and the original rules can't be reloaded; restart "
+                        "the node");
 }

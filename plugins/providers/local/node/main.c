@@ -193,7 +193,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct pro
     if (*running || (!status && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
     if (!status && error->code == MEMORIES_TIMEOUT) {
-        return problem_hint(error, "stop the node first, which kills a hung supervisor");
+        return problem_hint(error, "stop the node first; stopping the node kills a supervisor process that hangs");
     }
     struct node_record record;
     struct process process;
@@ -326,9 +326,8 @@ int main(int argc, char **argv)
     if (argc == 4 && !strcmp(argv[1], "--restart"))
         return restart_service(argv[2], argv[3]);
     if (argc != 2 || argv[1][0] == '-') {
-        fprintf(stderr,
-                "usage: memories-node DIRECTORY\n"
-                "Starts the supervisor of a local node; `memories` does that itself when a node is to be started.\n");
+        fprintf(stderr, "usage: memories-node DIRECTORY\nStarts the supervisor of a local node. `memories` runs this "
+                        "program automatically when it starts a node.\n");
         return 2;
     }
     close_range(STDERR_FILENO + 1, ~0U, 0);

@@ -59,7 +59,8 @@ int32_t namespace_mount_run(int directory, const char *path, struct problem *err
         return MEMORIES_OK;
     const char *source = SHORT_TEXT(64, "/proc/self/fd/%d", directory);
     if (namespace_make_directories(path) || mount(source, path, "none", MS_BIND, NULL))
-        return problem_set_errno(error, errno, "can't keep %s in the node's /run", path);
+        return problem_set_errno(error, errno, "can't bind-mount the node's directory %s into the node's private /run",
+                                 path);
     return MEMORIES_OK;
 }
 

@@ -218,7 +218,8 @@ static json_object *ask(const char *directory, const char *command, const char *
         problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s did not respond within %u ms", directory,
                     timeout_ms);
     else
-        problem_set(error, MEMORIES_TRANSIENT, "the supervisor of %s is just starting or stopping", directory);
+        problem_set(error, MEMORIES_TRANSIENT, "the supervisor of %s can't respond, because it is starting or stopping",
+                    directory);
     return NULL;
 }
 

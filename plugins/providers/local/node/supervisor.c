@@ -89,7 +89,8 @@ static void fail_commands(struct supervisor *supervisor, const char *why)
     const char *program = supervisor->definition->commands[commands->next][0];
     snprintf(commands->error, sizeof commands->error, "commands[%zu] (%.200s): %s", commands->next, program, why);
     commands->state = COMMANDS_FAILED;
-    log_file_printf(&supervisor->log, "command failed, the services are not started: %s", commands->error);
+    log_file_printf(&supervisor->log, "a setup command failed, so the node's services are not started: %s",
+                    commands->error);
 }
 
 static void run_next_command(struct supervisor *supervisor)
@@ -193,8 +194,8 @@ static void end_if_over(struct supervisor *supervisor, struct service *service)
     output_drain(&service->output, false); /* so that its last words are in the log when its end is known */
     service_ended(service, supervisor->stopping);
     note_memory_kill(supervisor, service);
-    log_file_printf(&supervisor->log, "service %s ended: %s; it is %s now", service->definition->name, service->exit,
-                    service_state_name(service->state));
+    log_file_printf(&supervisor->log, "service %s ended: %s; its state is now %s", service->definition->name,
+                    service->exit, service_state_name(service->state));
     if (supervisor->stopping)
         stop_services(supervisor);
 }
@@ -476,7 +477,8 @@ static void turn(struct supervisor *supervisor)
     if (polled[2].revents)
         output_drain(&supervisor->commands.output, false);
     if (polled[3].revents) {
-        log_file_printf(&supervisor->log, "the network is gone: the process that held its namespaces has exited");
+        log_file_printf(&supervisor->log,
+                        "the deployment's network is gone: the process that held its namespaces has exited");
         begin_stop(supervisor);
     }
     if (polled[4].revents)

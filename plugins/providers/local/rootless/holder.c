@@ -59,7 +59,8 @@ int32_t holder_enter(const char *directory, struct problem *error)
         return problem_set_errno(error, number, "can't enter the namespaces of the deployment's network");
     /* The user's other groups do not exist in the user namespace. */
     if (setgroups(0, NULL))
-        return problem_set_errno(error, errno, "can't work in the namespaces of the deployment's network");
+        return problem_set_errno(
+            error, errno, "can't drop the user's supplementary groups in the namespaces of the deployment's network");
     /* setns has changed to the root directory. That will do if the former one is closed to this user, as after su. */
     if (here && chdir(here) && chdir("/"))
         return problem_set_errno(error, errno, "can't enter the root directory in the deployment's namespaces");

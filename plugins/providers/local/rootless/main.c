@@ -187,8 +187,8 @@ int main(int argc, char **argv)
     for (size_t i = 0; i < ARRAY_COUNT(commands); i++)
         if (argc >= 2 + commands[i].words && !strcmp(argv[1], commands[i].name))
             return commands[i].run(argv + 2);
-    fprintf(stderr,
-            "usage: memories-rootless hold DIRECTORY | enter DIRECTORY PROGRAM [WORD...] | run PROGRAM [WORD...]\n"
-            "Keeps the namespaces of a local deployment; `memories` runs it where it is not root.\n");
+    fprintf(stderr, "usage: memories-rootless hold DIRECTORY | enter DIRECTORY PROGRAM [WORD...] | run PROGRAM "
+                    "[WORD...]\nKeeps the namespaces of a local deployment alive. `memories` uses this program "
+                    "when not run as root.\n");
     return 2;
 }

@@ -68,7 +68,7 @@ static int32_t map_child(pid_t pid, int told, struct problem *error)
 {
     int number = 0;
     if (read(told, &number, sizeof number) != (ssize_t)sizeof number)
-        return problem_set(error, MEMORIES_FAILED, "the process for the user namespace has died");
+        return problem_set(error, MEMORIES_FAILED, "the child process that creates the user namespace has died");
     if (number)
         return problem_set_errno(error, number, "can't create a user namespace");
     int32_t failed = map_ids("newuidmap", "/etc/subuid", pid, getuid(), error);

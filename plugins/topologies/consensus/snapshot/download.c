@@ -73,7 +73,7 @@ static bool digest(struct download *download, const unsigned char *bytes, size_t
 static int take_bytes(struct download *download, const unsigned char *bytes, size_t count)
 {
     if (!digest(download, bytes, count))
-        return stop(download, "its checksum can't be computed");
+        return stop(download, "the snapshot's checksum can't be computed");
     if (download->spool) {
         download->spool_errno = spool_add(download->spool, bytes, count);
         return download->spool_errno != 0;

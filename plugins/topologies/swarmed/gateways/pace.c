@@ -99,7 +99,7 @@ static void count_fresh(struct rollout *rollout, json_object *task)
     if (task_has_ended(task)) {
         bool is_own_end = !strcmp(state, "failed") || !strcmp(state, "rejected") || !strcmp(state, "complete");
         if (is_own_end && since_ms(rollout, task, "CreatedAt") < rollout->swarm->elapsed_ms)
-            rollout->failure = said ? said : "its program exits (exit 0)";
+            rollout->failure = said ? said : "the task's program exits (exit 0)";
     } else if (task_runs(task)) {
         int64_t age_ms = since_ms(rollout, json_get_object(task, "Status"), "Timestamp");
         rollout->fresh++;
@@ -354,7 +354,7 @@ static int32_t judge_service(const struct rollout *rollout)
         rollout,
         "check the service's command, target port and health check; if the service needs longer to start, give it a "
         "`health` check or raise config.network.load_balancer.hold_s",
-        plugin_format(swarm->call, "after %lld s its new task still fails the health check of %s at the gateway on %s",
+        plugin_format(swarm->call, "after %lld s, the new task still fails the health check of %s at the gateway on %s",
                       (long long)pace_patience_ms(swarm, rollout->service) / 1000, verdict.route, verdict.node->name));
 }
 

@@ -37,7 +37,8 @@ static const char *failure_in(struct swarm *swarm, const struct memories_http_re
 static int32_t refuse(struct swarm *swarm, json_object *service, const struct swarm_node *node, const char *why)
 {
     return plugin_fail(swarm->call, MEMORIES_FAILED, json_get_string(service, "name"),
-                       "check the model's image and config.registries, or set the model's program instead of an image",
+                       "check the model's `image` and config.registries, or set the model's `program` instead of "
+                       "`image`",
                        "%s can't pull %s: %s", node->name, json_get_string(service, "image"), why);
 }
 

@@ -55,7 +55,7 @@ static int32_t require_gdal(struct memories_call *call, json_object *request, js
         return path ? MEMORIES_OK : plugin_no_memory(call);
     return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.server.sources",
                        "install libgdal-dev, and build and install memories again",
-                       "sources need GDAL, and the worker was built without it");
+                       "the server's sources need GDAL, but the worker was built without GDAL");
 }
 
 int32_t built_image_pin(struct memories_call *call, json_object *request, json_object *service, const char **installed,

@@ -103,7 +103,7 @@ int32_t layer_of_programs(struct memories_call *call, json_object *request, json
     int error = root ? add_tree(layer, root) : ENOMEM;
     if (error)
         return plugin_fail_errno(call, error, root, "install the worker's programs: apt-get install memories-worker",
-                                 "can't read the worker's programs, which sources and models need");
+                                 "can't read the worker's programs, which the server's `sources` and `models` need");
     add_directory(layer, "/run", DIRECTORY_MODE, 0);
     add_directory(layer, "/tmp", S_ISVTX | 0777, 0);
     add_directory(layer, WORKER_CACHE, S_IRWXU, WORKER_USER_ID);

@@ -364,7 +364,7 @@ static bool is_lost(struct swarm *swarm, json_object *listed, const struct swarm
         swarm_wait(swarm, "waiting for the managers to notice that the previous %s is gone", namesake->name);
     if (*listed_hostname(listed) || strcmp(listed_state(listed), "unknown"))
         return false;
-    swarm_wait(swarm, "waiting for the name of node %s", json_get_string(listed, "ID"));
+    swarm_wait(swarm, "waiting for the swarm to report the host name of node %s", json_get_string(listed, "ID"));
     return swarm_waits_for_ms(swarm) >= NAMELESS_MS;
 }
 

@@ -39,7 +39,7 @@ static int32_t check_reservations(const struct check *check, const char *key, co
     if (needed <= there)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, "config.services",
-                       "keep more nodes, or lower reservations or replicas",
+                       "keep more nodes, or lower the services' `reservations` or `replicas`",
                        "the remaining nodes have %lld %s, but the services reserve %lld", (long long)(there / unit),
                        what, (long long)(needed / unit));
 }
@@ -60,7 +60,7 @@ static int32_t check_majority(const struct check *check)
     if (!leaving || reachable > staying / 2)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, "config.swarm.manager_nodes",
-                       "first recover the managers that are down (memories status)",
+                       "first recover the managers that are down; `memories status` lists them",
                        "of the %zu managers that would remain, only %zu are healthy, which is not a majority", staying,
                        reachable);
 }
@@ -85,7 +85,8 @@ static int32_t check_managers(const struct check *check)
                                      "start the managers with `memories start %s`, or, if a majority is permanently "
                                      "lost, run `memories heal %s --force-new-cluster MANAGER`",
                                      id, id),
-                       "%zu of %zu managers respond and %zu are needed: no node can be removed from the swarm",
+                       "%zu of %zu managers respond and %zu are needed for a quorum: no node can be removed from "
+                       "the swarm",
                        managers.answering, managers.count, managers.needed);
 }
 

@@ -68,8 +68,8 @@ int32_t builder_plan_image(struct workload *workload)
 
     if (!needs_build(workload) && directory)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.directory",
-                           "remove the key, and list the files that the images need in workload.files",
-                           "a swarm uses this directory only to build an image, but every service already has a "
+                           "remove workload.directory, and list the files that the images need in workload.files",
+                           "a swarm uses workload.directory only to build an image, but every service already has a "
                            "prebuilt image");
 
     json_object *writer = json_set_new_object(workload->builder, "writer");
@@ -258,7 +258,8 @@ static int32_t check_receiver_port(struct spec *spec)
     if (!is_taken)
         return MEMORIES_OK;
 
-    return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload", "use another port for the service or engine",
+    return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
+                       "use another port for the service or for the Docker engine",
                        "port %d is reserved: " BUILDER " receives the workload's files on it", SPEC_RECEIVER_PORT);
 }
 

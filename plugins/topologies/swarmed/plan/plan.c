@@ -179,8 +179,8 @@ static void note_plain_traffic(struct wish *wish)
 {
     wish->spec->failed |= json_add_object(
         json_set_new_array(wish->spec->document, "cloud_notes"), JSON_TEXT("where", "config.swarm.encrypted"),
-        JSON_TEXT("text", "traffic between services on different nodes is not encrypted; let them use TLS, or set "
-                          "this key to true"));
+        JSON_TEXT("text", "traffic between services on different nodes is not encrypted; make the services use TLS, or "
+                          "set swarm.encrypted to true"));
 }
 
 /* Mutual TLS guards the engines. What they say among themselves stays inside of the network. */
@@ -244,9 +244,9 @@ int32_t swarmed_plan(struct memories_call *call, const char *request)
     if (code)
         return code;
     read_wish(&wish, &spec);
-    code = FIRST_FAILURE(check_bounds(&wish), check_address_pool(&wish), plan_workload(&workload, &spec, wish.managers + wish.workers),
-                         plan_services(&spec, wish.managers, wish.workers, wish.engine_port), registry_plan(&spec),
-                         add_network(&wish));
+    code = FIRST_FAILURE(
+        check_bounds(&wish), check_address_pool(&wish), plan_workload(&workload, &spec, wish.managers + wish.workers),
+        plan_services(&spec, wish.managers, wish.workers, wish.engine_port), registry_plan(&spec), add_network(&wish));
     if (code)
         return code;
     spec_require_isolation(&spec);

@@ -23,8 +23,8 @@ static int32_t check_content(struct files *files, json_object *asked, const char
     const char *content = json_get_string(asked, "content");
     if (!content == !json_get(asked, "source"))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "set content to the file's text, or source to the path of a local file", "%s has %s", path,
-                           content ? "both content and source" : "neither content nor source");
+                           "set `content` to the file's text, or `source` to the path of a local file", "%s has %s",
+                           path, content ? "both content and source" : "neither content nor source");
     return content ? files_check_size(call, where, path, strlen(content)) : MEMORIES_OK;
 }
 

@@ -229,7 +229,7 @@ START_TEST(traffic_follows_the_checks)
     begin_load();
     make_unwell(first);
     await_health(first, "unhealthy");
-    ck_assert_str_eq(member_output(first, "reason"), "its health check returns status 503");
+    ck_assert_str_eq(member_output(first, "reason"), "the node's health check returns status 503");
     ck_assert_int_eq(share_of(first), 0);
     make_unwell(second);
     await_health(second, "unhealthy");
@@ -242,7 +242,7 @@ START_TEST(traffic_follows_the_checks)
     ck_assert(echoes(kept));
 
     deployed_batch(&shop, SLOT_STOP, LOCAL_NODE_TYPE, MEMORIES_STATE_STOPPED);
-    wait_until(!strcmp(member_output(first, "reason"), "it accepts no connection for the health check"));
+    wait_until(!strcmp(member_output(first, "reason"), "the node accepts no connection for the health check"));
 }
 END_TEST
 

@@ -573,7 +573,7 @@ START_TEST(what_is_not_honoured_is_noted_at_its_key)
         { "config.network.cidr", "10.0.0.0/16 is ignored" },
         { "config.network.subnets.public.cidr", "10.0.1.0/24 is ignored" },
         { "config.network.security.rules", "firewall rules are ignored" },
-        { "config.monitoring.metrics", "the selection is ignored" },
+        { "config.monitoring.metrics", "the selection of metrics is ignored" },
         { "config.logging.retention_days", "30 days, up to 30 MiB" },
         { "config.logging.cloudwatch", "logs stay" },
         { "config.logging.log_analytics", "logs stay" },

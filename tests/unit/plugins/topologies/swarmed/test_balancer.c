@@ -170,7 +170,7 @@ START_TEST(a_deaf_version_costs_one_task_and_never_the_last)
     ck_assert_uint_eq(fake_gateway_working(), _i ? 2 : 1);
     swarmed_elapsed_ms = PATIENCE_MS;
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the update of service web stopped at its first failure: after 30 s its new task still fails "
+                     "the update of service web stopped at its first failure: after 30 s, the new task still fails "
                      "the health check of port 80 at the gateway on manager-1");
     swarmed_plan(1, 1, _i ? WEB(1, 3) : WEB(1, 1));
     finish_with_working(swarmed->converge, 1);

@@ -185,9 +185,9 @@ START_TEST(an_entry_without_a_name_is_forgotten_in_the_end)
     ck_assert(!json_set_string(nameless, "ID", "node99") && !json_set_string(spec, "Role", _i ? "manager" : "worker"));
     ck_assert(!json_set_string(json_set_new_object(nameless, "Status"), "State", "unknown"));
     swarmed_waiting_ms = 20000; /* for something else */
-    expect_step("waiting for the name of node node99", "");
+    expect_step("waiting for the swarm to report the host name of node node99", "");
     swarmed_waiting_ms = 9999;
-    expect_step("waiting for the name of node node99", "");
+    expect_step("waiting for the swarm to report the host name of node node99", "");
     swarmed_waiting_ms = 10000;
     swarmed_until_done(swarmed->converge, 3);
     expect_log("forget node99\n");
@@ -728,7 +728,8 @@ START_TEST(an_image_that_can_not_be_loaded_is_an_error)
 {
     swarmed_open(1, 1, "");
     expect_step("initializing the swarm on manager-1", "init manager-1\n");
-    fake_swarm_refuse("load worker-1", _i ? 500 : 200, _i ? "no space left on device" : "\",\"errorDetail\":\"no space left");
+    fake_swarm_refuse("load worker-1", _i ? 500 : 200,
+                      _i ? "no space left on device" : "\",\"errorDetail\":\"no space left");
     expect_error(
         MEMORIES_FAILED, "worker-1",
         _i ? "worker-1 can't load the image memories-server: HTTP status 500: no space left on device"
@@ -878,7 +879,7 @@ START_TEST(the_reason_why_an_update_has_stopped_is_waited_for)
     expect_wait("a task of service web has exited");
     ck_assert(!json_set_string(json_get_object(json_at(fake_swarm.tasks, 0), "Status"), "State", "complete"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the update of service web stopped at its first failure: its program exits (exit 0)");
+                     "the update of service web stopped at its first failure: the task's program exits (exit 0)");
 }
 END_TEST
 

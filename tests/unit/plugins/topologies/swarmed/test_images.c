@@ -440,7 +440,7 @@ static const struct {
     const char *key, *builder, *other, *refusal;
 } machines[] = {
     { false, "Architecture", "\"x86_64\"", "\"aarch64\"",
-      "for the architecture x86_64 of manager-1, but worker-1 has aarch64" },
+      "for the architecture x86_64 of manager-1, but worker-1 has the architecture aarch64" },
     { true, "OperatingSystem", "\"Debian 12 (bookworm)\"", "\"Debian 13 (trixie)\"", "worker-1 runs Debian 13" },
     { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.10\"", "worker-1 runs Ubuntu 24.10" },
     { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.04 LTS\"", NULL },

@@ -472,7 +472,7 @@ START_TEST(managers_that_stay_need_a_majority)
     swarmed_set_request("{'leaving':['manager-3'],'check':true}");
     expect_error(MEMORIES_CONFLICT, "config.swarm.manager_nodes",
                  "of the 2 managers that would remain, only 1 are healthy, which is not a majority",
-                 "first recover the managers that are down (memories status)");
+                 "first recover the managers that are down; `memories status` lists them");
     /* The dead one may go. */
     swarmed_set_request("{'leaving':['manager-2'],'check':true}");
     swarmed_call(swarmed->release);
@@ -503,7 +503,7 @@ START_TEST(reservations_need_room_on_the_nodes_that_stay)
     swarmed_set_request("{'leaving':['worker-2','worker-3'],'check':true}");
     if (cases[_i].message)
         expect_error(MEMORIES_CONFLICT, "config.services", cases[_i].message,
-                     "keep more nodes, or lower reservations or replicas");
+                     "keep more nodes, or lower the services' `reservations` or `replicas`");
     else
         swarmed_call(swarmed->release);
     expect_log("");
@@ -595,7 +595,8 @@ START_TEST(without_a_majority_nobody_can_let_nodes_go)
     swarmed_set_request(_i ? "{'leaving':['worker-2'],'check':true}"
                            : "{'leaving':['manager-2','manager-3'],'check':true}");
     expect_error(MEMORIES_CONFLICT, NULL,
-                 "1 of 3 managers respond and 2 are needed: no node can be removed from the swarm", LOST_HINT);
+                 "1 of 3 managers respond and 2 are needed for a quorum: no node can be removed from the swarm",
+                 LOST_HINT);
 }
 END_TEST
 
@@ -690,7 +691,7 @@ START_TEST(beginning_anew_that_fails_is_an_error)
     fake_swarm_refuse("init manager-1 anew", 400, "no raft state");
     const struct memories_error_detail *error = swarmed_fails(swarmed->release, MEMORIES_FAILED);
     ck_assert_str_eq(error->message, "manager-1 can't recreate the swarm: HTTP status 400: no raft state");
-    ck_assert_str_eq(error->hint, "name another manager that has not lost its data");
+    ck_assert_str_eq(error->hint, "run --force-new-cluster with another manager that has not lost its data");
 }
 END_TEST
 
