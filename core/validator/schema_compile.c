@@ -118,7 +118,8 @@ static int measure(struct node *node, void *user_data)
     struct climb *climb = user_data;
     if (!node->walked) {
         if (climb->depth == SCHEMA_CHAIN_MAX)
-            return compiler_fail(climb->compiler, "its references are circular, or are more than %d deep",
+            return compiler_fail(climb->compiler,
+                                 "the schema's references ($ref) are circular, or are nested more than %d levels deep",
                                  SCHEMA_CHAIN_MAX);
         struct climb below = { climb->compiler, climb->depth + 1, 0 };
         int failed = node_each_in_place(node, measure, &below);
@@ -128,7 +129,8 @@ static int measure(struct node *node, void *user_data)
         node->height = below.height + 1;
     }
     if (climb->depth + node->height > SCHEMA_CHAIN_MAX)
-        return compiler_fail(climb->compiler, "its references are more than %d deep", SCHEMA_CHAIN_MAX);
+        return compiler_fail(climb->compiler, "the schema's references ($ref) are nested more than %d levels deep",
+                             SCHEMA_CHAIN_MAX);
     if (node->height > climb->height)
         climb->height = node->height;
     return 0;

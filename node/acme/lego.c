@@ -154,7 +154,7 @@ static void explain_refusal(const char *error, struct diagnosis *diagnosis)
           "of the domain" },
         { "caa", CAUSE_AUTHORITY, "is not allowed to issue for the domain: allow it in the domain's CAA records" },
         { "rateLimited", CAUSE_AUTHORITY, "refuses the order for now, because one of its rate limits was reached" },
-        { "invalidContact", CAUSE_AUTHORITY, "rejects the email address: set network.acme.email" },
+        { "invalidContact", CAUSE_AUTHORITY, "rejects the email address: set a valid address in network.acme.email" },
         { "rejectedIdentifier", CAUSE_AUTHORITY,
           "does not issue certificates for such a name: use a name in a domain that you own" },
         { "serverInternal", CAUSE_AUTHORITY, "is unavailable, and the order will be retried" },

@@ -286,7 +286,7 @@ static void order(struct work *work, const struct lego *lego, const char *reques
         return;
 
     acme_log(work->wanted->names.items[0], "is being ordered%s",
-             work->choice.subset ? ", without some of its names" : "");
+             work->choice.subset ? ", without some of its domain names" : "");
     attempt.outcome =
         lego_order(lego, work->settings, &wanted, &work->renewer->cancel, &chain, are_refused, &result.failure);
     if (chain && !order_state_set_chain(&result, chain, work->record->key, now_s())) {
@@ -317,9 +317,10 @@ static bool find_client(struct work *work, struct lego *lego, char **request)
     *request = work->choice.subset ? csr_write(work->wanted->key, chosen, count) : strdup(work->wanted->request);
     work->client_failure = (struct diagnosis){ 0 };
     if (!*request || !x509_request_fits(*request, work->wanted->key))
-        return diagnosis_set(&work->client_failure, CAUSE_CLIENT,
-                             "the site's certificate signing request does not match its key: `memories rotate` "
-                             "replaces both");
+        return diagnosis_set(
+            &work->client_failure, CAUSE_CLIENT,
+            "the site's certificate signing request does not match the site's key: run `memories rotate` "
+            "to replace both");
     return lego_find(lego, &work->renewer->cancel, &work->client_failure);
 }
 

@@ -73,10 +73,10 @@ static const struct form path_form = { is_filled, "a path" };
 static const struct form url_form = { is_url, "a URL with https://" };
 static const struct form email_form = { is_email, "a mail address" };
 static const struct form pem_form = { is_pem, "PEM" };
-static const struct form thumbprint_form = { is_thumbprint, "the thumbprint of the account's key, as base64url" };
+static const struct form thumbprint_form = { is_thumbprint, "the thumbprint of the ACME account's key, as base64url" };
 static const struct form peer_key_form = { is_peer_key, "at least 16 characters" };
 static const struct form endpoint_form = { is_endpoint, "HOST:PORT" };
-static const struct form host_form = { is_host, "an address or a name" };
+static const struct form host_form = { is_host, "an IP address or a host name" };
 static const struct form name_form = { endpoint_is_host, "a DNS name" };
 
 static int read_text(struct reading *reading, const struct json_member *member, const struct form *form,
@@ -116,7 +116,7 @@ static int enter_list(const struct json_member *member, size_t most, struct json
     *count = json_member_items(member);
     if (member->value.length && !json_reader_enter(reader, JSON_KIND_ARRAY))
         return problem_invalid(problem, member->name, "expected a list");
-    return *count > most ? problem_invalid(problem, member->name, "expected at most %zu", most) : 0;
+    return *count > most ? problem_invalid(problem, member->name, "expected at most %zu items", most) : 0;
 }
 
 static struct json_span next_item(struct json_reader *reader)

@@ -49,7 +49,7 @@ int control_open(struct control *control, const char *path, struct problem *prob
 static void drop_client(struct control *control, size_t index)
 {
     if (control->clients[index].holds)
-        ingress_log("a client of the control socket has released its hold on requests");
+        ingress_log("a client of the control socket no longer asks the gateway to hold back requests");
     close(control->clients[index].fd);
     control->clients[index] = control->clients[--control->client_count];
 }
@@ -116,7 +116,7 @@ static void run_command(struct control_client *client, const char *command, stru
     } else if (!strcmp(command, "serve")) {
         phase_serve(phase);
     } else if (!strcmp(command, "hold")) {
-        ingress_log("holding requests instead of forwarding them to the targets");
+        ingress_log("holding requests in a queue instead of forwarding them to the targets (the backend servers)");
         client->holds = true;
         client->pending = PENDING_HELD;
     } else if (is_about_port(command, "await ", &client->port)) {

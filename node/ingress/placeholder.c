@@ -89,7 +89,7 @@ int placeholders_feed(struct placeholders *placeholders, struct problem *problem
     array_each(placeholders->items, placeholders->count, placeholder)
         if (!recv(placeholder->server, dropped, sizeof dropped, 0) ||
             (send(placeholder->client, ".", 1, MSG_NOSIGNAL) < 0 && errno != EAGAIN))
-            return FAIL(problem, "HAProxy has stopped holding requests");
+            return FAIL(problem, "HAProxy has unexpectedly stopped holding requests in its queue");
     return 0;
 }
 

@@ -144,7 +144,7 @@ static int add_generation(struct proxy *proxy, const struct haproxy_setup *setup
     if (generation_start(proxy->program, setup, initial, &generation, problem))
         return problem->status;
     if (proxy->generation_count == GENERATIONS_MAX) {
-        ingress_log("closing %u connections that are older than the last %d route changes",
+        ingress_log("closing %u connections that were opened before the last %d route changes",
                     proxy->generations[0]->stats.clients, GENERATIONS_MAX);
         end_generation(proxy, 0);
     }
@@ -228,7 +228,7 @@ static void restart_if_full(struct proxy *proxy, const struct desired_state *des
     struct problem problem;
     if (newest(proxy) && !proxy->is_closed && is_full(newest(proxy), desired) &&
         add_generation(proxy, &proxy->setup, &problem))
-        ingress_log("can't add capacity for more targets: %s", problem.message);
+        ingress_log("can't make HAProxy accept more targets (backend servers): %s", problem.message);
 }
 
 /* HAProxy tells a client of HTTP/2 to leave only when its frontend has ended for good. So a drain of sites has a

@@ -73,8 +73,12 @@ struct text_form {
     const char *description;
 };
 
-static const struct text_form check_form = { gateway_can_check, "/ and then letters, digits and / . _ ~ ? = & -" };
-static const struct text_form path_form = { gateway_can_route, "/ and then letters, digits and / . _ ~ % @ : + = -" };
+static const struct text_form check_form = {
+    gateway_can_check, "a path that begins with / and contains only letters, digits and / . _ ~ ? = & -"
+};
+static const struct text_form path_form = {
+    gateway_can_route, "a path that begins with / and contains only letters, digits and / . _ ~ % @ : + = -"
+};
 static const struct text_form host_form = { gateway_can_send_host, "NAME or NAME:PORT" };
 
 /* `text` stays if the member is absent. */
@@ -159,10 +163,11 @@ static int read_primary_check(const struct json_member *member, size_t fallback_
     if (!member->value.length)
         return 0;
     if (!(route->check || route->has_steps) || route->protocol != PROTOCOL_TCP)
-        return problem_invalid(problem, member->name, "this setting requires a check and the protocol tcp");
+        return problem_invalid(problem, member->name,
+                               "this setting requires a check (`check` or `check_steps`), and `protocol` must be tcp");
     if (fallback_count || route->sends_proxy_protocol || route->sends_tls)
         return problem_invalid(problem, member->name,
-                               "this setting can't be combined with fallbacks, proxy_protocol or tls");
+                               "this setting can't be combined with `fallbacks`, `proxy_protocol` or `tls`");
     return read_number(member, UINT16_MAX, &route->primary_check_port, problem);
 }
 
@@ -184,15 +189,18 @@ static int read_steps(const struct json_member *member, bool has_tls, struct are
     AUTO_BUFFER struct buffer rules = { 0 };
     struct json_reader reader = json_member_reader(member);
     if (route->check || !route->primary_check_port || !json_member_items(member))
-        return problem_invalid(problem, member->name, "expected a list, with primary_check_port and without check");
+        return problem_invalid(
+            problem, member->name,
+            "expected a list of steps, in a route that sets `primary_check_port` and does not set `check`");
     gateway_begin_steps(&rules, route->primary_check_port, has_tls);
     json_reader_enter(&reader, JSON_KIND_ARRAY);
     for (size_t i = 1; json_reader_item(&reader); i++)
         if (!read_step(&reader, arena, &rules))
             return problem_invalid(
                 problem, member->name,
-                "item %zu is not one of send, expect, send_hex and expect_hex, with 1 to %d characters", i,
-                GATEWAY_STEP_BYTES_MAX);
+                "item %zu must be one step (`send`, `expect`, `send_hex` or `expect_hex`) with a value of 1 "
+                "to %d characters",
+                i, GATEWAY_STEP_BYTES_MAX);
     route->check = rules.failed ? NULL : arena_copy(arena, rules.data, rules.length);
     return route->check ? 0 : problem_no_memory(problem);
 }
@@ -216,9 +224,11 @@ static int read_destination(struct json_span object, struct settings *settings, 
         return problem->status;
     if (route->sends_tls && json_member_items(&members.fallbacks) && !settings->fallback_authority)
         return problem_invalid(problem, members.fallbacks.name,
-                               "with tls, the gateway's settings need a fallback_authority");
+                               "with `tls`, a route's `fallbacks` need a fallback_authority in the gateway's settings");
     if (route->verifies_targets && !(route->sends_tls && settings->fallback_authority))
-        return problem_invalid(problem, members.verify.name, "this setting needs tls and a fallback_authority");
+        return problem_invalid(
+            problem, members.verify.name,
+            "this setting requires `tls` in the route and `fallback_authority` in the gateway's settings");
 
     bool has_tls = false;
     route->has_steps = members.check_steps.value.length;
@@ -234,7 +244,7 @@ static int read_port(const struct json_member *member, struct settings *settings
     if (read_number(member, UINT16_MAX, port, problem))
         return problem->status;
     if (settings_find_port(settings, *port))
-        return problem_invalid(problem, member->name, "another route has the same value for this setting");
+        return problem_invalid(problem, member->name, "another route already uses this port");
     settings->ports[settings->port_count++] = *port;
     return 0;
 }
@@ -282,7 +292,7 @@ static int read_names(const struct json_member *member, struct settings *setting
     for (size_t i = 0; json_reader_item(&reader); i++) {
         names[i] = json_reader_text(&reader, &settings->arena);
         if (!names[i] || !is_site_name(names[i]))
-            return problem_invalid(problem, member->name, "item %zu is not a name in lower-case ASCII", i + 1);
+            return problem_invalid(problem, member->name, "item %zu is not a host name in lower-case ASCII", i + 1);
         const struct ingress_route *other = route_find_by_name(settings, names[i], route->path);
         if (other && !strcmp(other->path, route->path))
             return problem_invalid(problem, member->name,
@@ -290,7 +300,8 @@ static int read_names(const struct json_member *member, struct settings *setting
         if (sites_find_name(sites, names[i]))
             continue;
         if (sites->name_count == GATEWAY_NAMES_MAX)
-            return problem_invalid(problem, member->name, "expected at most %d in all sites", GATEWAY_NAMES_MAX);
+            return problem_invalid(problem, member->name, "expected at most %d host names in all sites together",
+                                   GATEWAY_NAMES_MAX);
         sites->names[sites->name_count++].name = names[i];
     }
     return 0;
@@ -471,7 +482,9 @@ static bool is_maintenance_id(const char *text)
 
 static int read_maintenance(struct json_span object, struct settings *settings, struct problem *problem)
 {
-    static const struct text_form id_form = { is_maintenance_id, "at most 32 letters, digits and . : -" };
+    static const struct text_form id_form = {
+        is_maintenance_id, "at most 32 characters, which may be letters, digits, dots, colons and hyphens"
+    };
     JSON_MEMBERS(members, id, page);
     struct maintenance *maintenance = &settings->maintenance;
     if (json_members_take(object, members.all, NULL, problem) ||
@@ -487,7 +500,7 @@ static int read_maintenance(struct json_span object, struct settings *settings, 
     if (!page)
         return problem_no_memory(problem);
     if (!base64_decode(page, &count, encoded, strlen(encoded), 0) || count > MAINTENANCE_PAGE_BYTES_MAX)
-        return problem_invalid(problem, "page", "expected at most 64 KiB as base64");
+        return problem_invalid(problem, "page", "expected at most 64 KiB of base64-encoded data");
 
     page[count] = '\0';
     maintenance->page = page;

@@ -208,7 +208,8 @@ static int answer_workload(struct request *request)
     do {
         check = read_report(request->context).health;
         if (!check.target.port)
-            return problem_set(&request->problem, 404, "not_found", "this gateway has no health check for a workload");
+            return problem_set(&request->problem, 404, "not_found",
+                               "no workload health check is configured on this gateway");
         buffer_clear(&request->answer);
         health_check_run(&check, host, &request->answer);
     } while (read_report(request->context).health.target.port != check.target.port);

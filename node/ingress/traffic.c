@@ -83,7 +83,8 @@ static void close_streams(const struct generation *generation, const struct back
     struct problem problem;
     for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++)
         if (is_target_at(slot, port) && backend_close_streams(generation->scratch.path, backend, slot, &problem))
-            ingress_log("can't close the streams of %s: %s", slot->server.address, problem.message);
+            ingress_log("can't close the open connections to the backend server %s: %s", slot->server.address,
+                        problem.message);
 }
 
 void traffic_close_streams(struct generation *const *generations, size_t count, unsigned port)

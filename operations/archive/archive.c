@@ -21,7 +21,7 @@ static int note_changes(char *words, json_object *changes)
         if (said && !strstr(said, ": socket ignored"))
             failed = json_add_string(changes, said + strlen(own));
     }
-    return failed || json_count(changes) ? failed : json_add_string(changes, "tar did not report which files");
+    return failed || json_count(changes) ? failed : json_add_string(changes, "tar did not report which files changed");
 }
 
 /* Runs tar. Its first message becomes the cause of the error. */

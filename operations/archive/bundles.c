@@ -41,7 +41,7 @@ static int read_part(void *user_data, void *bytes, size_t count, memories_error 
 {
     struct part *part = user_data;
     if (atomic_load(part->cancel))
-        return error_set(error, MEMORIES_CANCELLED, "stopped on request while %s was read", part->name);
+        return error_set(error, MEMORIES_CANCELLED, "stopped on request while %s was being read", part->name);
     ssize_t got = count > part->end - part->at ? 0 : read_all_at(part->fd, bytes, count, part->at);
     if (got != (ssize_t)count)
         return got < 0 ? error_set_errno(error, errno, "can't read %s", part->name)

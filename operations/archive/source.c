@@ -185,7 +185,8 @@ int backup_source_unseal(memories_backup_file *source, const char *passphrase, b
     if (source->path)
         return 0;
     if (!source->stream)
-        return error_set(error, MEMORIES_CONFLICT, "an earlier attempt to read %s failed, and it can't be read again",
+        return error_set(error, MEMORIES_CONFLICT,
+                         "an earlier attempt to read %s failed, and this backup stream can't be read a second time",
                          source->name);
     int failed = backup_stream_unseal(source->stream, passphrase, error);
     if (failed)
@@ -250,7 +251,7 @@ char *backup_source_keep(const memories_backup_file *source, const char *directo
     if (directory_make(directory, 0700, error))
         return NULL;
     if (link(source->path, path)) {
-        error_set_errno(error, errno, "can't keep the backup as %s", path);
+        error_set_errno(error, errno, "can't save the backup as %s", path);
         return NULL;
     }
     return file_sync_disk(path, error) ? NULL : STEAL(path);

@@ -230,8 +230,10 @@ int backup_target_send(struct backup_target *target, const atomic_int *cancel, m
     ssize_t got = 1;
     for (off_t at = 0; !failed && got; at += got) {
         got = pread(target->fd, chunk, CHUNK_BYTES, at);
-        failed = got < 0 ? error_set_errno(error, errno, "can't read the backup for %s again", target->name)
-                         : send_chunk(target, chunk, (size_t)got, cancel, error);
+        failed = got < 0
+                     ? error_set_errno(error, errno, "can't read the temporary copy of the backup to write it to %s",
+                                       target->name)
+                     : send_chunk(target, chunk, (size_t)got, cancel, error);
     }
     /* pipes and sockets have nothing to sync */
     if (!failed && fsync(target->output) && errno != EINVAL && errno != EROFS)

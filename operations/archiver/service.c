@@ -50,7 +50,8 @@ int archiver_put_takeover(json_object *changes, json_object *record, uint32_t fl
         return 0;
     if (takes && leaves)
         return error_set(error, MEMORIES_INVALID,
-                         "the options to take over the archive and to leave it alone can't be combined");
+                         "the option to take over the archive can't be combined with the option to leave the archive "
+                         "unchanged");
     if (takes && !json_get(record_spec(changes), "archive"))
         return error_with_hint(error, MEMORIES_INVALID, "set backup.archive.to to the archive's address",
                                "the configuration has no archive to take over");
@@ -223,8 +224,8 @@ static char *describe_problem(json_object *told, bool lags, const char *why)
         return text_format("the archive is behind, and has received no changes since %s: %s",
                            CLOCK_TEXT(until_s * 1000, false), why);
     if (archive_status_seconds(told, "now"))
-        return text_format("can't confirm that the archive contains this data: %s", why);
-    return text_format("the archive: %s; to recover after data loss, use `memories deploy --from`", why);
+        return text_format("can't confirm that the archive contains the deployment's data: %s", why);
+    return text_format("problem with the archive: %s; to recover after data loss, use `memories deploy --from`", why);
 }
 
 static int report_fault(json_object *status, const char *state, const char *text)
@@ -278,7 +279,7 @@ int archiver_report(struct session *session, json_object *resources, json_object
     bool lags = archive_status_lags(told);
     const char *why = json_get_string(told, "problem");
     if (!why && lags)
-        why = until_s ? "see the log of the service " ARCHIVE_SERVICE : "its first backup is in progress";
+        why = until_s ? "see the log of the service " ARCHIVE_SERVICE : "the archive's first backup is in progress";
 
     json_object *archive = json_set_new_object(status, "archive");
     const char *address = json_get_string(care_archive_key(record_config(session->record)), "to");
@@ -291,8 +292,9 @@ int archiver_report(struct session *session, json_object *resources, json_object
 
     int64_t promised_s = archive_status_seconds(told, "promised_s");
     if (until_s && promised_s && at_risk_s > promised_s)
-        return report_problem(status, told, false,
-                              SHORT_TEXT(128, "a transfer is slow, so it is %lld s behind instead of at most %lld s",
-                                         (long long)at_risk_s, (long long)promised_s));
+        return report_problem(
+            status, told, false,
+            SHORT_TEXT(128, "a transfer is slow, so the archive is %lld s behind the live data (the limit is %lld s)",
+                       (long long)at_risk_s, (long long)promised_s));
     return json_get(archive, "damage") ? 0 : verdict_note(status, PART_ARCHIVE, CONDITION_OK, NULL);
 }

@@ -259,7 +259,9 @@ static int judge_emptied(struct backup_output *output, memories_error **error)
                                "the data directory of %s, or a path in workload.keep, was emptied, so its backup "
                                "does not overwrite the existing backup %s",
                                output->session->id, output->file);
-    backup_output_warn(output, "%s was a backup from before the data directory or a path in workload.keep was emptied",
+    backup_output_warn(output,
+                       "the overwritten file %s was a backup from before the data directory or a path in "
+                       "workload.keep was emptied",
                        output->file);
     return 0;
 }
@@ -273,7 +275,7 @@ static int judge_former(struct backup_output *output, const struct glance *own, 
         return refuse_after_loss(output, error);
     const char *id = json_get_string(former->header, "deployment_id");
     if (id && strcmp(id, output->session->id) != 0)
-        backup_output_warn(output, "%s was a backup of another deployment: %s", output->file, id);
+        backup_output_warn(output, "the overwritten file %s was a backup of another deployment: %s", output->file, id);
     if (former->is_locked)
         backup_output_warn(output, "%s was encrypted %s", output->file,
                            output->passphrase ? "with another passphrase" : "before, and is now unencrypted");
@@ -364,11 +366,10 @@ static json_object *list_kept(const struct backup_output *output)
     if (!output->needs_key)
         return STEAL(kept);
     json_object *key = json_object_new_object();
-    int failed = json_add(kept, key) ||
-                 json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
-                 json_set_string(key, "why",
-                                 "it opens the backup's secrets; a backup with a passphrase does not "
-                                 "need it");
+    int failed =
+        json_add(kept, key) || json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
+        json_set_string(key, "why",
+                        "this key decrypts the backup's secrets; a backup with a passphrase does not need the key");
     return failed ? NULL : STEAL(kept);
 }
 

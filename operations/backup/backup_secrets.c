@@ -100,7 +100,7 @@ static bool may_have(const struct backup_file *file, const char *name)
     return !names || json_has_string(names, name);
 }
 
-#define WITH_THE_KEY "copy that memories.key into an empty directory, and add --state-dir DIRECTORY"
+#define WITH_THE_KEY "copy the original memories.key into an empty directory, and add --state-dir DIRECTORY"
 
 static void explain_unreadable(const struct backup_file *file, memories_error **error)
 {
@@ -212,9 +212,9 @@ void backup_secrets_compare(struct session *session, const struct backup_file *f
         if (saved && !json_equal(saved, value))
             warn(session->context, session->id,
                  text_format(
-                     "the secret %s had a different value when the backup was created; if the data needs that value, "
-                     "set it with: memories update %s --secret %s=FILE. A new deployment gets both the data and that "
-                     "value: memories deploy --from BACKUP --name NEW; memories show NEW --reveal %s",
+                     "the secret %s had a different value when the backup was created; if the data needs that "
+                     "value, set it with: memories update %s --secret %s=FILE. To see that value, deploy the "
+                     "backup separately: memories deploy --from BACKUP --name NEW; memories show NEW --reveal %s",
                      name, session->id, name, name));
         else if (!whole && may_have(file, name))
             warn(session->context, session->id,

@@ -95,7 +95,7 @@ static json_object *prepare(const struct session *session, enum hook hook, json_
 static int explain_connection(const struct session *session, const char *which, const struct child_result *result,
                               memories_error **error)
 {
-    error_set(error, MEMORIES_TRANSIENT, "memories can't log in to %s to run the workload's command %s a backup",
+    error_set(error, MEMORIES_TRANSIENT, "memories can't log in to %s to run the workload's hook command %s a backup",
               session->id, which);
     error_output(error, "%s", result->words);
     error_hint(error, "when `memories exec %s -- true` works, resume the workload with: memories resume %s",
@@ -114,10 +114,10 @@ static int judge(const struct session *session, const char *which, const struct 
         return error_set(error, MEMORIES_CANCELLED, "stopped on request");
     bool is_late = result->end == CHILD_LATE;
     if (is_late)
-        error_set(error, MEMORIES_TIMEOUT, "the workload's command %s a backup did not finish within %lld s", which,
-                  (long long)timeout_s_of(session));
+        error_set(error, MEMORIES_TIMEOUT, "the workload's hook command %s a backup did not finish within %lld s",
+                  which, (long long)timeout_s_of(session));
     else
-        error_set(error, MEMORIES_FAILED, "the workload's command %s a backup failed: %s", which, result->how);
+        error_set(error, MEMORIES_FAILED, "the workload's hook command %s a backup failed: %s", which, result->how);
     error_where(error, "config.workload.backup.%s", which);
     error_output(error, "%s", result->words);
     error_hint(error, "test the command with: memories exec %s -- COMMAND", session->id);
@@ -164,7 +164,7 @@ static int open_way_back(struct session *session, struct way_back **way, memorie
     AUTO_FREE const char **words = prepared ? child_arguments(prepared) : NULL;
     const struct node_command asked = { .words = words,
                                         .service = json_get_string(hooks, "service"),
-                                        .doing = "prepare the workload's command after a backup" };
+                                        .doing = "prepare the hook command that the workload runs after a backup" };
     return words ? way_back_open(session, &asked, way, error) : error_no_memory(error);
 }
 

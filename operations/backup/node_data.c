@@ -297,7 +297,8 @@ int node_data_fetch(struct session *session, json_object *recipe, json_object *s
     const char *place = json_get_string(json_get(recipe, "layout"), "place");
     json_object *node = json_at(record_nodes(session->record), 0);
     if (!place || !json_has_string(json_get(node, "data"), place))
-        return error_set(error, MEMORIES_INVALID, "the nodes of %s have no location for the archive's data",
+        return error_set(error, MEMORIES_INVALID,
+                         "the nodes of %s have no data directory into which the archive's data can be restored",
                          session->id);
     if (care_put_archive_identity(recipe, node_data_are_here(session->provider) ? NULL : session->record))
         return error_no_memory(error);
@@ -317,7 +318,9 @@ int node_data_fetch(struct session *session, json_object *recipe, json_object *s
         return failed;
 
     if (json_get_bool(recipe, "is_partial", false) && !json_get_array(report, "missing"))
-        return error_set(error, MEMORIES_FAILED, "the node of %s has not reported which data the archive lacks",
+        return error_set(error, MEMORIES_FAILED,
+                         "the node of %s did not report which data is missing from the archive, as a partial restore "
+                         "requires",
                          session->id);
     return json_set_optional_ref(state, RESTORE_REPORT, report) ? error_no_memory(error) : 0;
 }
@@ -364,8 +367,8 @@ static void say_problem(struct session *session, char **said, const memories_err
 
 static int give_up(struct session *session, json_object *node, memories_error *problem, memories_error **error)
 {
-    error_set(error, MEMORIES_TIMEOUT, "%s of %s could not be used within %lld s", json_get_string(node, "name"),
-              session->id, (long long)(session->options.timeout_ms / 1000));
+    error_set(error, MEMORIES_TIMEOUT, "node %s of %s did not become usable within %lld s",
+              json_get_string(node, "name"), session->id, (long long)(session->options.timeout_ms / 1000));
     error_deployment_hint(error, "continue with: memories resume %s", session->id);
     error_chain(error, problem);
     return MEMORIES_TIMEOUT;

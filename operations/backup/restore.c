@@ -54,7 +54,7 @@ static int refuse_without_files(const struct session *session, memories_error **
     const char *machine = json_get_string(state, "machine"), *file = json_get_string(json_get(state, "origin"), "file");
     error_set(error, MEMORIES_CONFLICT, "the backup that is being restored into %s is not in this state directory",
               session->id);
-    error_hint(error, "resume on %s, or provide the backup again: memories restore %s %s",
+    error_hint(error, "run `memories resume` on %s, or provide the backup again: memories restore %s %s",
                machine ? machine : "the machine that started the restore", session->id, file ? file : "BACKUP");
     return MEMORIES_CONFLICT;
 }

@@ -139,8 +139,8 @@ static int fetch(struct session *session, const struct backup_file *file, const 
     json_object *recipe = json_get_object(whole, "archive");
     if (!recipe)
         return error_set(error, MEMORIES_DENIED,
-                         "the archive was opened with another state directory, so this state directory "
-                         "can't decrypt its access settings");
+                         "the archive's access settings were encrypted with another state directory's key, so this "
+                         "state directory can't decrypt them");
     bool is_shipped = shipment_of(json_at(record_nodes(session->record), 0));
     if (json_set_bool(recipe, "awaits_release", is_shipped && restore_changes_release(session, whole)) ||
         json_take_members(recipe, json_get(record_spec(session->record), "postgres"),
@@ -276,7 +276,8 @@ static int take_phases(struct session *session, memories_error **error)
         AUTO_FREE char *staged = restore_path(session, RESTORE_STAGED);
         if (staged && !access(staged, F_OK)) { /* a process ended before the restore was recorded, or just after it */
             session_say(session, MEMORIES_EVENT_WARNING, "restore",
-                        "removing the files of an interrupted restore, which may have restored nothing");
+                        "removing the temporary files of an interrupted restore; that restore may not have restored "
+                        "any data");
             clean_up(session);
         }
         return 0;

@@ -39,8 +39,11 @@ static int check_role(const struct plugin *provider, json_object *config, memori
 
     const char *prefix = json_get_string(support, "prefix");
     if (!text_begins_with(json_get_string(archive, "to"), prefix))
-        return error_with_hint(error, MEMORIES_INVALID, use_keys, "a role on %s can only access an archive at %s",
-                               provider->name, prefix);
+        return error_with_hint(
+            error, MEMORIES_INVALID, use_keys,
+            "on provider %s, the role in backup.archive.role can only access an archive at an address "
+            "that begins with %s",
+            provider->name, prefix);
     if (json_get(archive, "keys"))
         return error_with_hint(error, MEMORIES_INVALID, "remove the key backup.archive.keys",
                                "the archive has both a role and access keys, but can use only one kind of credentials");
@@ -48,8 +51,11 @@ static int check_role(const struct plugin *provider, json_object *config, memori
     const char *key = services_role_key(provider->description);
     if (json_get(config, key))
         return error_with_hint(
-            error, MEMORIES_INVALID, "remove that key, or give the archive access keys instead of a role",
-            "%s opens the metadata service to the application, which could then delete the archive", key);
+            error, MEMORIES_INVALID,
+            "remove that key from the configuration, or give the archive access keys instead of a role",
+            "the key %s opens the metadata service of the cloud to the application, which could then use "
+            "the archive's role to delete the archive",
+            key);
     return check_role_form(provider, key, json_get(archive, "role"), error);
 }
 
@@ -83,8 +89,8 @@ int archive_access_warn_of_root(struct blueprint *blueprint)
     json_object *node = json_at(json_get_array(blueprint->spec, "nodes"), 0);
     json_each(json_get_array(json_get(node, "bootstrap"), "services"), service)
         if (is_application_as_root(service))
-            failed |=
-                warn_of_root(blueprint, "the service", json_get_string(service, "name"), "run it as another user");
+            failed |= warn_of_root(blueprint, "the service", json_get_string(service, "name"),
+                                   "run the service as a user other than root");
 
     json_object *hooks = json_get(json_get(blueprint->config, "workload"), "backup");
     if ((json_get(hooks, "before") || json_get(hooks, "after")) && !json_get(hooks, "service"))

@@ -58,7 +58,7 @@ int baseline_plan(const struct schema *schema, const struct call_environment *en
 
     if (!preserve_has_same_nodes(record_spec(blueprint->preserved), blueprint->baseline))
         return preserve_refuse(blueprint,
-                               "this version plans different nodes for the stored configuration than the "
+                               "for the stored configuration, this version of memories plans different nodes than the "
                                "deployment currently has",
                                error);
     return 0;

@@ -45,7 +45,9 @@ static int refuse_secret(const char *name, const char *where, const char *fault,
     error_set(error, MEMORIES_INVALID, "the secret %s %s", name, fault);
     error_where(error, "%s", where);
     error_hint(error, "provide its value with --secret %s=FILE%s", name,
-               strcmp(where, ARCHIVE_KEYS_WHERE) ? "" : ", or give a cloud's nodes a role with backup.archive.role");
+               strcmp(where, ARCHIVE_KEYS_WHERE)
+                   ? ""
+                   : ", or, on a cloud, use no access keys and give the nodes a role with backup.archive.role");
     return MEMORIES_INVALID;
 }
 
@@ -182,7 +184,8 @@ static int check_archive(const struct plugin *topology, const struct plugin *pro
         error_with_hint(error, MEMORIES_INVALID, instead, "provider %s can't log in to its nodes", provider->name);
     else if (has_keys_of_state(blueprint->context, value_of(archive, "keys", secrets)))
         error_with_hint(error, MEMORIES_INVALID, "create separate access keys for the archive",
-                        "the nodes would get the access keys of the shared state");
+                        "the archive is configured with the access keys of the shared state, so the nodes would get "
+                        "access to the shared state");
     else
         free(place_normal_address(json_get_string(archive, "to"), error));
     if (*error) {

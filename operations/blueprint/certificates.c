@@ -244,10 +244,10 @@ int64_t certificates_end_ms(const struct secrets *secrets, json_object *resource
 static char *advice(const struct secrets *secrets, const char *deployment)
 {
     if (secrets_lack_authority(secrets))
-        return text_format(
-            "renew them with ca.key, from the machine that created %s, or with `memories rotate %s --ca`", deployment,
-            deployment);
-    return text_format("`memories start %s` renews them, and keeps all data", deployment);
+        return text_format("renew the certificates with the file ca.key from the machine that created %s, or with "
+                           "`memories rotate %s --ca`",
+                           deployment, deployment);
+    return text_format("`memories start %s` renews the certificates, and keeps all data", deployment);
 }
 
 /* While all nodes get certificates of a new authority at once, this is the only thing that the status says about

@@ -113,7 +113,7 @@ int given_secrets_check(const struct blueprint *blueprint, json_object *given, m
         if (!fault)
             continue;
         if (name && !given && !strstr(pem, "-----BEGIN "))
-            fault = "its secret has no value";
+            fault = "the secret that should contain the certificate has no value";
         error_set(error, MEMORIES_INVALID, "the site's certificate can't be used: %s", fault);
         error_where(error, "%s", json_get_string(entry, "where"));
         error_hint(error,

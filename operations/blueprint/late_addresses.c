@@ -135,8 +135,8 @@ void late_addresses_explain(const char *provider, json_object *spec, json_object
         return;
 
     error_cause(error,
-                "provider %s only learns the address after creating the node, but the node needs the address "
-                "before it is created",
+                "provider %s learns a node's address only after creating the node, but the node's setup "
+                "needs that address beforehand",
                 provider);
     error_hint(
         error,

@@ -52,7 +52,9 @@ static int require(const struct plugin *provider, const struct blueprint *bluepr
     const struct feature *feature = ARRAY_FIND(features, ARRAY_COUNT(features), name, name);
     if (!feature)
         return error_with_hint(
-            error, MEMORIES_INVALID, "the name is misspelled in the plugin, or requires a later version of memories",
+            error, MEMORIES_INVALID,
+            "the feature's name is misspelled in the plugin, or the feature requires a later version of "
+            "memories",
             "topology %s needs `%s`, which is not a feature of providers", blueprint->topology->name, name);
     if (has_feature(provider, name))
         return 0;

@@ -68,8 +68,8 @@ static int require_gateways(const struct plugin *topology, const struct blueprin
     if (key && !sites_in(spec)) {
         error_set(error, MEMORIES_INVALID, "the topology %s does not support sites", topology->name);
         error_where(error, "config.network.%s", key);
-        error_hint(error, "remove the key; a topology with gateways supports sites when it is rebuilt with the "
-                          "current plugin kit");
+        error_hint(error, "remove this key from the configuration; or, if the topology has gateways, rebuild the "
+                          "topology with the current plugin kit to add support for sites");
         return MEMORIES_INVALID;
     }
 

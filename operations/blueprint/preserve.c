@@ -22,7 +22,7 @@ int preserve_refuse(const struct blueprint *blueprint, const char *cause, memori
     const char *id = record_id(blueprint->preserved);
     json_object *recorded = software_plugin(blueprint->preserved, MEMORIES_PLUGIN_TOPOLOGY);
     error_set(error, MEMORIES_CONFLICT,
-              "the installed topology %s %s can't do this without changing the setup of the "
+              "the installed topology %s %s can't perform this operation without changing the setup of the "
               "existing nodes of %s",
               blueprint->topology->name, blueprint->topology->version, id);
     error_cause(error, "%s", cause);
@@ -240,7 +240,9 @@ int preserve_spec(struct blueprint *blueprint, json_object *baseline, memories_e
         return error_no_memory(error);
     if (json_count(conflicts)) {
         AUTO_FREE char *cause =
-            text_format("%s must change, and this version would set it up differently", json_string_at(conflicts, 0));
+            text_format("%s must change, but the installed version would set it up differently than the version that "
+                        "deployed it",
+                        json_string_at(conflicts, 0));
         return preserve_refuse(blueprint, cause, error);
     }
 

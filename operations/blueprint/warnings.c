@@ -29,7 +29,8 @@ static int note_static_ips(const struct plugin *provider, struct blueprint *blue
     if (json_get_bool(provider->description, "static_ips", false) || !json_find_true(nodes, "static_ip"))
         return 0;
     return notes_add(blueprint->notes, "config.network.static_ips",
-                     "this key is stored but has no effect: the provider's description lacks `static_ips` (since 1.2)");
+                     "this key is stored but has no effect: the provider plugin does not declare support for "
+                     "`static_ips` (available since 1.2)");
 }
 
 /* So would a topology or a provider that does not know load balancers. */
@@ -89,8 +90,9 @@ static int note_exposed_root(struct blueprint *blueprint)
     if (!workload_sets_loader(workload))
         return 0;
     return notes_warn(blueprint->notes, "config.workload",
-                      "`exec --service` starts root's shell with the LD_ variables, so these variables must not "
-                      "point to files that a service can write; defaults: \"1.2\" prevents that");
+                      "`exec --service` starts root's shell with the workload's LD_ variables, so these variables "
+                      "must not point to files that a service can write; setting defaults: \"1.2\" prevents that "
+                      "risk");
 }
 
 /* Other tools run an application on each host that is listed. */
@@ -138,8 +140,9 @@ int warnings_of_choices(struct blueprint *blueprint)
     if (failed)
         return MEMORIES_NO_MEMORY;
     json_each_member(kept, key, value) {
-        AUTO_FREE char *text = text_format("%s is no longer set: the nodes keep %s until you set another value", key,
-                                           json_object_get_string(value));
+        AUTO_FREE char *text =
+            text_format("%s is no longer set in the configuration: the nodes keep %s until you set another value", key,
+                        json_object_get_string(value));
         if (notes_add(blueprint->notes, NULL, text))
             return MEMORIES_NO_MEMORY;
     }

@@ -207,8 +207,8 @@ int shipments_split(json_object *spec, memories_error **error)
         json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
         if (json_find_having(files, "source") || json_find_having(files, "program"))
             return error_set(error, MEMORIES_INTERNAL,
-                             "topology %s: a file of node %s has a `source`, which requires `shipment` in the node's "
-                             "spec (the specification that the plugin returns)",
+                             "topology %s: a file of node %s has the field `source`, so the node's spec (the "
+                             "specification that the plugin returns) must also have the field `shipment`",
                              json_get_string(spec, "topology"), json_get_string(node, "name"));
     }
     return 0;

@@ -42,7 +42,7 @@ static int fail(const struct intake *intake, memories_error **error)
     error_set(error, MEMORIES_FAILED, "can't store files in %s", intake->directory);
     error_cause(error, "%s", strerror(number));
     if (number == ENOSPC || number == EDQUOT)
-        error_hint(error, "free some disk space there: the state directory holds a copy of the deployed files");
+        error_hint(error, "free some disk space for the state directory, which holds a copy of the deployed files");
     return MEMORIES_FAILED;
 }
 

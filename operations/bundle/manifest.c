@@ -190,7 +190,7 @@ static int read_entry(const char *line, struct manifest *manifest, memories_erro
     struct entry entry;
     AUTO_FREE char *written = take_entry(array, &entry) ? line_of(&entry) : NULL;
     if (!written || strcmp(written, line) || !may_follow(manifest, &entry))
-        return error_set(error, MEMORIES_INVALID, "line %zu of its manifest is invalid", manifest->count + 2);
+        return error_set(error, MEMORIES_INVALID, "line %zu of the bundle's manifest is invalid", manifest->count + 2);
     return manifest_add(manifest, &entry, error);
 }
 
@@ -202,17 +202,19 @@ static int read_lines(FILE *file, const char *digest, struct manifest *manifest,
         return error_no_memory(error);
     int failed = 0;
     if (!fgets(line, LINE_BYTES_MAX, file) || strcmp(line, FIRST_LINE))
-        failed = error_set(error, MEMORIES_INVALID, "its manifest is not of format 1");
+        failed = error_set(error, MEMORIES_INVALID, "the bundle's manifest does not have format version 1");
     while (!failed && fgets(line, LINE_BYTES_MAX, file))
         failed = put_line(line, hash, NULL) ? read_entry(line, manifest, error) : error_no_memory(error);
     if (failed)
         return failed;
     char found[BUNDLE_DIGEST_BYTES];
     if (ferror(file))
-        return error_set(error, MEMORIES_FAILED, "its manifest can't be read");
+        return error_set(error, MEMORIES_FAILED, "the bundle's manifest can't be read");
     if (bundle_hash_end(hash, found))
         return error_no_memory(error);
-    return strcmp(found, digest) ? error_set(error, MEMORIES_INVALID, "its manifest does not match its checksum") : 0;
+    return strcmp(found, digest)
+               ? error_set(error, MEMORIES_INVALID, "the bundle's manifest does not match its checksum")
+               : 0;
 }
 
 int manifest_read(FILE *file, const char *digest, struct manifest *manifest, memories_error **error)

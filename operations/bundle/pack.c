@@ -17,8 +17,8 @@ struct source {
 static int fail_changed(const char *path, memories_error **error)
 {
     error_set(error, MEMORIES_CONFLICT, "%s changed while it was being packed", path);
-    error_hint(error,
-               "try again when nothing is writing to it; a directory's " IGNORE_FILE " can exclude logs and caches");
+    error_hint(error, "try again when nothing is writing to the file; a directory's " IGNORE_FILE
+                      " can exclude logs and caches");
     return MEMORIES_CONFLICT;
 }
 

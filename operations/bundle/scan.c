@@ -59,7 +59,7 @@ int scan_fail(const struct tree *tree, const char *path, int number, memories_er
 int scan_check_cancel(const struct tree *tree, memories_error **error)
 {
     return tree->cancel && atomic_load(tree->cancel)
-               ? error_set(error, MEMORIES_CANCELLED, "cancelled while %s was packed", tree->path)
+               ? error_set(error, MEMORIES_CANCELLED, "cancelled while %s was being packed", tree->path)
                : 0;
 }
 

@@ -70,7 +70,9 @@ static int keep_connection(struct session *session, json_object *release, memori
             return error_no_memory(error);
 
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                       "config.%s is not rolled back, because its previous value no longer reaches all nodes", key);
+                       "config.%s is not rolled back, because with its previous value some nodes can no longer be "
+                       "reached",
+                       key);
     }
     return 0;
 }

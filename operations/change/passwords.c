@@ -85,8 +85,8 @@ static int hold_up(struct session *used, const char *user, const char *why, bool
               user);
     error_cause(error, "%s", why);
     error_hint(error,
-               "fix the cause, and run again: memories rotate %s --passwords; --cut-off continues without "
-               "that deployment",
+               "fix the cause, and run again: memories rotate %s --passwords; to continue without the "
+               "deployment that lacks its new password, add --cut-off",
                used->id);
     return MEMORIES_CONFLICT;
 }
@@ -118,10 +118,14 @@ static int require_users(struct session *used, bool cuts_off, memories_error **e
         return error_no_memory(error);
     json_each_while(users, user, !cuts_off && is_rotating(used->record))
         if (lags(user, used->record))
-            return hold_up(used, uses_name_of(user), "its update did not change its environment variables", false,
-                           error);
-    return absent ? hold_up(used, absent, "this machine has no record that it uses this deployment", cuts_off, error)
-                  : 0;
+            return hold_up(used, uses_name_of(user),
+                           "the client deployment's update did not change its environment variables", false, error);
+    return absent
+               ? hold_up(used, absent,
+                         "this computer has no record of the client deployment, so it can't send that deployment the "
+                         "new password",
+                         cuts_off, error)
+               : 0;
 }
 
 /* ---- The rounds ---- */
@@ -183,8 +187,8 @@ static int require_support(struct session *used, memories_error **error)
     json_each_member(json_get(record_spec(used->record), SPEC_ROTATION), name, spare)
         if (!json_has_string(tokens, name) || (spare && !json_has(tokens, spare)))
             return error_set(error, MEMORIES_INTERNAL,
-                             "topology %s: `tokens` lacks \"%s\", which `rotation` lists, or lacks its spare token; "
-                             "the deployment specification that the plugin returned is invalid",
+                             "topology %s returned an invalid deployment specification: `rotation` lists the token "
+                             "\"%s\", but that token or its spare token is missing from `tokens`",
                              used->topology->name, name);
     if (rotates_tokens(used->record) && !certificates_are_changeable(used->provider, record_resources(used->record)))
         return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't replace the secrets of existing nodes",
@@ -194,7 +198,9 @@ static int require_support(struct session *used, memories_error **error)
     error_set(error, MEMORIES_UNSUPPORTED, "%s has no passwords that can be rotated", used->id);
     error_cause(error, "the topology %s does not declare that its nodes support password rotation",
                 used->topology->name);
-    error_hint(error, "a database that an earlier release deployed supports rotation after: memories update %s",
+    error_hint(error,
+               "if an earlier version of memories deployed this database, enable password rotation with: "
+               "memories update %s",
                used->id);
     return MEMORIES_UNSUPPORTED;
 }

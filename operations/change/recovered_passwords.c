@@ -62,8 +62,9 @@ int recovered_passwords_supersede(struct session *session, json_object *state, m
     int64_t generation = may_be_outdated(session->record) ? find_generation(session) : 0;
     if (generation == UNKNOWN)
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                       "%s was recovered and its nodes do not respond, so the restore sets its original passwords; "
-                       "if the passwords were ever rotated, run afterwards: memories rotate %s --passwords",
+                       "%s was recovered and its nodes do not respond, so the restore sets the deployment's "
+                       "original passwords; if the passwords were ever rotated, run afterwards: memories rotate %s "
+                       "--passwords",
                        session->id, session->id);
     if (generation <= 0)
         return 0;

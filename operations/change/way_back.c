@@ -87,7 +87,8 @@ static int keep_irreversible(struct session *session, json_object *release, memo
             if (json_set(json_ensure_object(config, section), key, json_ref(value)))
                 return error_no_memory(error);
             session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                           "%s.%s is not rolled back, because the data depends on it; keep its new value in your file",
+                           "%s.%s is not rolled back, because the data depends on this setting; keep its new value in "
+                           "your configuration file",
                            section, key);
         }
     }
@@ -131,7 +132,8 @@ static int keep_whole_archive(struct session *session, json_object *release, jso
     if (previous && present && care_archive_keep_s(previous) > care_archive_keep_s(present))
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
                        "backup.archive.keep stays %s, so the archive still deletes all older restore points. To "
-                       "restore that release's longer retention, run: memories update %s --set backup.archive.keep=%s",
+                       "restore the earlier release's longer retention, run: memories update %s --set "
+                       "backup.archive.keep=%s",
                        care_archive_keep(present), session->id, care_archive_keep(previous));
     return copy_archive(release, last);
 }
@@ -164,7 +166,8 @@ static int keep_access_and_past(struct session *session, json_object *release, j
     json_object *present = care_archive_key(record_config(last));
     if (!previous || !present) {
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                       "this rollback turns backup.archive %s; with defaults: \"1.2\" it would not change that setting",
+                       "this rollback turns backup.archive %s; if the configuration had defaults: \"1.2\", a "
+                       "rollback would not change backup.archive",
                        previous ? "on" : "off");
         return 0;
     }

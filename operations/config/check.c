@@ -62,8 +62,9 @@ static char *better_hint(const memories_config *config, const struct schema_prob
                            json_get_string_or(json_get(config->config, "network"), "domain", "example.org"), name);
     if (!config->backup || !problem->is_unknown_key || !problem->hint || !dot)
         return NULL;
-    return text_format("if this key belongs to the backup's provider, remove it with --set %s=null; %s", dot + 1,
-                       problem->hint);
+    return text_format("if this key is specific to the provider that the backup came from, remove it with --set "
+                       "%s=null; %s",
+                       dot + 1, problem->hint);
 }
 
 static void add_problem(const struct schema_problem *problem, void *user_data)
@@ -91,7 +92,8 @@ static void check_subnet_inside(struct findings *findings, json_object *network,
         address_contains(&outer, &inner))
         return;
     AUTO_FREE char *path = text_format("config.network.subnets.%s.cidr", name);
-    AUTO_FREE char *message = text_format("\"%s\" is not inside the network's \"%s\"", inner_text, outer_text);
+    AUTO_FREE char *message =
+        text_format("the subnet \"%s\" is not inside the network's CIDR \"%s\"", inner_text, outer_text);
     add_finding(findings, path, message, "choose a CIDR inside config.network.cidr, or enlarge config.network.cidr");
 }
 

@@ -106,7 +106,7 @@ static json_object *file_properties(const char *topology, const char *provider, 
         json_parse("{\"description\": \"By name, what --env changes: provider, name and parts of config\","
                    " \"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]}}",
                    "the schema of environments", NULL);
-    return json_build(JSON_NEW("topology", fixed("How the nodes form a whole", topology)),
+    return json_build(JSON_NEW("topology", fixed("How the nodes work together", topology)),
                       JSON_NEW("provider", fixed("Where the nodes run", provider)), JSON_NEW("name", name),
                       JSON_NEW("config", json_ref(config)), JSON_NEW("environments", environments));
 }

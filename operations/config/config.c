@@ -127,7 +127,7 @@ static int fail_unknown_key(const memories_config *config, const char *key, json
     if (meant)
         error_hint(error, "did you mean `%s`?", meant);
     else
-        error_hint(error, "except for topology, provider and name, all keys belong under `config`");
+        error_hint(error, "except for `topology`, `provider` and `name`, all keys belong under `config`");
     return MEMORIES_INVALID;
 }
 
@@ -195,7 +195,7 @@ static int check_environment(const memories_config *config, const char *name, js
     bool is_named = is_deployment_name(name) && strcmp(name, MEMORIES_ENVIRONMENT_BASE) != 0;
     if (!is_named || json_get(overlay, "topology") || json_get(overlay, "environments")) {
         error_set(error, MEMORIES_INVALID,
-                  is_named ? "an environment can have only provider, name and config"
+                  is_named ? "an environment can have only the keys `provider`, `name` and `config`"
                            : "an environment's name may contain only lower-case letters, digits and hyphens, and "
                              "must not be `base`");
         add_place(config, overlay, name, error);

@@ -82,7 +82,7 @@ int environment_require_same(const memories_config *config, json_object *other, 
     error_set(error, MEMORIES_INVALID, "%s belongs to the environment %s, but this configuration belongs to %s", owner,
               needed, given);
     config_name_file(config, error);
-    error_hint(error, "if you mean that deployment, use --env %s; %s", needed, way_out);
+    error_hint(error, "if you mean the deployment of that environment, use --env %s; %s", needed, way_out);
     return MEMORIES_INVALID;
 }
 
@@ -91,7 +91,7 @@ int environment_require_chosen(const memories_config *config, memories_error **e
     if (!json_first_entry(config->environments))
         return 0;
     error_set(error, MEMORIES_INVALID,
-              "the file defines environments, but the nodes don't record which environment "
+              "the configuration file defines environments, but the nodes don't record which environment "
               "they belong to");
     return advise_choice(config, error);
 }

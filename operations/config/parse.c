@@ -99,8 +99,10 @@ static bool fail_at_odd_colon(struct reader *reader, size_t line)
             fail(reader, (yaml_mark_t){ .line = number, .column = (size_t)(key - at) }, NULL,
                  "the colon or the space after \"%.*s\" is not a plain ASCII character, so YAML reads the line as text",
                  (int)length, key);
-            error_hint(reader->error, "retype \"%.*s: \"; if you mean this as text, put it in quotes", (int)length,
-                       key);
+            error_hint(reader->error,
+                       "if %.*s is a key, type an ordinary colon and space after it; if the whole value is text, "
+                       "put it in quotes",
+                       (int)length, key);
             return true;
         }
         at = newline ? newline + 1 : end;
@@ -137,9 +139,10 @@ static int fail_bytes(struct reader *reader)
                     "this is not UTF-8 text");
     unsigned character = (unsigned)reader->yaml.problem_value;
     if (character)
-        return fail(reader, mark, SHORT_TEXT(64, "write it as \"\\u%04x\", in double quotes", character),
+        return fail(reader, mark, SHORT_TEXT(64, "write the character as \"\\u%04x\", in double quotes", character),
                     "found a control character");
-    return fail(reader, mark, "if this is UTF-16 without a byte order mark, save it as UTF-8", "found a NUL character");
+    return fail(reader, mark, "if the file is UTF-16 without a byte order mark, save it as UTF-8",
+                "found a NUL character");
 }
 
 static int fail_syntax(struct reader *reader)
@@ -187,7 +190,7 @@ static int read_plain(struct reader *reader, const yaml_event_t *event, const ch
         return fail(reader, event->start_mark, NULL, "%s is too large a number: it does not fit into 64 bits", text);
     case SCALAR_NOT_FINITE:
         return fail(reader, event->start_mark, "put the value in quotes if it is text",
-                    "%s is not a number that a configuration can hold", text);
+                    "%s is not a finite number, so a configuration can't contain it", text);
     default:
         return error_no_memory(reader->error);
     }
@@ -249,7 +252,7 @@ static int check_key(struct reader *reader, const yaml_event_t *event, json_obje
     if (!json_object_object_get_ex(object, key, &earlier))
         return 0;
     unsigned line = config_line(earlier);
-    return fail(reader, event->start_mark, line ? SHORT_TEXT(64, "it is first given on line %u", line) : NULL,
+    return fail(reader, event->start_mark, line ? SHORT_TEXT(64, "the key is first given on line %u", line) : NULL,
                 "the key `%s` is given twice", key);
 }
 

@@ -27,11 +27,12 @@ static int check_text(const char *name, const char *text, size_t length, memorie
     if (strlen(text) != length) {
         error_set(error, MEMORIES_INVALID, "the secret %s contains NUL characters, which can't be passed to programs",
                   name);
-        error_hint(error, "if it is UTF-16 without a byte order mark, save it as UTF-8; encode binary data as base64");
+        error_hint(error, "if the secret is UTF-16 without a byte order mark, save it as UTF-8; encode binary data as "
+                          "base64");
         return MEMORIES_INVALID;
     }
     if (!utf8_is_valid(text, length))
-        return error_with_hint(error, MEMORIES_INVALID, "save it as UTF-8; encode binary data as base64",
+        return error_with_hint(error, MEMORIES_INVALID, "save the secret as UTF-8; encode binary data as base64",
                                "the secret %s is not UTF-8 text", name);
     return text[strspn(text, "\r\n")] ? 0 : error_set(error, MEMORIES_INVALID, "the secret %s is empty", name);
 }

@@ -101,8 +101,9 @@ static void judge_unquoted(struct reader *reader, const char *text)
     if (strstr(text, "\\$"))
         refuse_entry(reader, "contains \\$, which dotenv programs read differently", QUOTE_IT);
     if (strchr(text, '#'))
-        warn_of_entry(reader, "contains #, which is kept; Node's dotenv begins a comment there. To end this warning, "
-                              "put the value in single quotes");
+        warn_of_entry(reader,
+                      "contains #, which is kept in the value, although Node's dotenv begins a comment there. To "
+                      "silence this warning, put the value in single quotes");
 }
 
 /* at: follows "${". Only Compose and shells know the other forms, such as ${NAME:+OTHER}. */
@@ -148,7 +149,7 @@ static void judge(struct reader *reader, char quote, const char *text)
 static const char *take_earlier(struct reader *reader, json_object *earlier)
 {
     if (json_get(earlier, "problem"))
-        refuse_entry(reader, "inserts an earlier entry whose value can't be read", json_get_string(earlier, "hint"));
+        refuse_entry(reader, "refers to an earlier entry whose value can't be read", json_get_string(earlier, "hint"));
     if (json_get(earlier, "warning"))
         warn_of_entry(reader, json_get_string(earlier, "warning"));
     return json_get_string(earlier, "value");
@@ -158,8 +159,9 @@ static const char *take_from_environment(struct reader *reader, const char *name
 {
     const char *value = secure_getenv(name);
     if (value)
-        warn_of_entry(reader, "inserts a variable that no earlier line sets, so the value comes from the environment "
-                              "of this process");
+        warn_of_entry(reader,
+                      "refers to a variable that no earlier line sets, so the value comes from the environment of "
+                      "this process");
     return value;
 }
 
@@ -173,13 +175,14 @@ static const char *look_up(void *context, const char *name)
     if (reader->inserted_bytes <= EXPANSION_BYTES_MAX)
         return value;
 
-    refuse_entry(reader, "is too long: the variables of a file may insert 1 MiB in total", "use fewer variables");
+    refuse_entry(reader, "is too long: the variables that a file refers to may expand to at most 1 MiB in total",
+                 "use fewer variables");
     return NULL;
 }
 
 static void refuse_missing(void *context, const char *name, bool is_required, struct buffer *result)
 {
-    refuse_entry(context, "inserts a variable that is set neither on an earlier line nor in the environment",
+    refuse_entry(context, "refers to a variable that is set neither on an earlier line nor in the environment",
                  "set the variable; or, " QUOTE_IT);
 }
 
@@ -223,7 +226,7 @@ static int add_entry(struct reader *reader, const char *name, const struct doten
     if (earlier && !json_says(earlier, "value", value))
         warn_of_entry(reader, "replaces a different value on an earlier line");
     if (!utf8_is_valid(value, strlen(value)))
-        refuse_entry(reader, "inserts a variable that is not UTF-8 text", "encode binary data as base64");
+        refuse_entry(reader, "refers to a variable that is not UTF-8 text", "encode binary data as base64");
 
     if (reader->lacks_memory || json_set_string(entry, "value", value))
         return MEMORIES_NO_MEMORY;
@@ -270,8 +273,8 @@ static int check_syntax(const struct reader *reader, const struct dotenv_entry *
 
     if (!strchr("#\n", value->rest[strspn(value->rest, " \t")]))
         return fail_at_line(reader, "more text follows the quotation mark that ends the value",
-                            "check that the value has its closing quotation mark. If the value contains quotation "
-                            "marks, enclose it in the other kind",
+                            "check that the value has its closing quotation mark. If the value contains double quotes, "
+                            "enclose it in single quotes, and vice versa",
                             error);
     return 0;
 }

@@ -591,7 +591,7 @@ cases:
       region: us-east-1
     expect:
       - 'x.yaml:3:1: the key `region` is given twice'
-      - '  it is first given on line 1'
+      - '  the key is first given on line 1'
   - name: 'repeated: id of a node'
     topology: consensus
     text: |
@@ -611,7 +611,7 @@ cases:
           public:
             cidr: 10.1.1.0/24
     expect:
-      - 'x.yaml:5: config.network.subnets.public.cidr: "10.1.1.0/24" is not inside the network''s "10.0.0.0/16"'
+      - 'x.yaml:5: config.network.subnets.public.cidr: the subnet "10.1.1.0/24" is not inside the network''s CIDR "10.0.0.0/16"'
       - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'subnet wider than its network'
     topology: standalone
@@ -622,7 +622,7 @@ cases:
           private:
             cidr: 10.0.0.0/8
     expect:
-      - 'x.yaml:5: config.network.subnets.private.cidr: "10.0.0.0/8" is not inside the network''s "10.0.0.0/16"'
+      - 'x.yaml:5: config.network.subnets.private.cidr: the subnet "10.0.0.0/8" is not inside the network''s CIDR "10.0.0.0/16"'
       - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'subnet of another family'
     topology: standalone
@@ -633,7 +633,7 @@ cases:
           private:
             cidr: fd00::/64
     expect:
-      - 'x.yaml:5: config.network.subnets.private.cidr: "fd00::/64" is not inside the network''s "10.0.0.0/16"'
+      - 'x.yaml:5: config.network.subnets.private.cidr: the subnet "fd00::/64" is not inside the network''s CIDR "10.0.0.0/16"'
       - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'subnets overlap'
     topology: standalone
@@ -731,7 +731,7 @@ cases:
       region: us-west-2
     expect:
       - 'x.yaml:3: region: `region` is not a known key'
-      - '  except for topology, provider and name, all keys belong under `config`'
+      - '  except for `topology`, `provider` and `name`, all keys belong under `config`'
   - name: 'file: a name with capitals'
     topology: standalone
     text: |
@@ -834,7 +834,7 @@ cases:
       - 'x.yaml:10: config.network.subnets.privat: `privat` is not a known key'
       - '  did you mean `private`?'
       - 'x.yaml:12: config.logging.level: expected "debug", "info", "warning" or "error", found "loud"'
-      - 'x.yaml:9: config.network.subnets.public.cidr: "10.9.0.0/24" is not inside the network''s "10.0.0.0/16"'
+      - 'x.yaml:9: config.network.subnets.public.cidr: the subnet "10.9.0.0/24" is not inside the network''s CIDR "10.0.0.0/16"'
       - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'agent: times'
     topology: standalone

@@ -161,7 +161,7 @@ cases:
       a: 3
     expect:
       - 'file:3:1: the key `a` is given twice'
-      - '  it is first given on line 1'
+      - '  the key is first given on line 1'
   - name: 'a key given twice, deep inside'
     text: |
       network:
@@ -170,17 +170,17 @@ cases:
         cidr: 10.1.0.0/16
     expect:
       - 'file:4:3: the key `cidr` is given twice'
-      - '  it is first given on line 2'
+      - '  the key is first given on line 2'
   - name: 'JSON: a key given twice'
     text: "{\"a\": 1,\n \"a\": 2}"
     expect:
       - 'file:2:2: the key `a` is given twice'
-      - '  it is first given on line 1'
+      - '  the key is first given on line 1'
   - name: 'JSON: a key given twice, once escaped'
     text: "{\"a\": 1,\n \"\\u0061\": 2}"
     expect:
       - 'file:2:2: the key `a` is given twice'
-      - '  it is first given on line 1'
+      - '  the key is first given on line 1'
   - name: 'a tab'
     text: "a:\n\tb: 1\n"
     expect:
@@ -217,12 +217,12 @@ cases:
     text: "a:\u00a01\nb:\u00a02\n"
     expect:
       - 'file:1:1: the colon or the space after "a" is not a plain ASCII character, so YAML reads the line as text'
-      - '  retype "a: "; if you mean this as text, put it in quotes'
+      - '  if a is a key, type an ordinary colon and space after it; if the whole value is text, put it in quotes'
   - name: 'a no-break space behind one colon'
     text: "a:\n  - b:\u00a02\n    c: 3\n"
     expect:
       - 'file:2:5: the colon or the space after "b" is not a plain ASCII character, so YAML reads the line as text'
-      - '  retype "b: "; if you mean this as text, put it in quotes'
+      - '  if b is a key, type an ordinary colon and space after it; if the whole value is text, put it in quotes'
   - name: 'a colon too many'
     text: "a: b: c\n"
     expect:
@@ -351,12 +351,12 @@ cases:
   - name: 'infinity'
     text: "a: .inf\n"
     expect:
-      - 'file:1:4: .inf is not a number that a configuration can hold'
+      - 'file:1:4: .inf is not a finite number, so a configuration can''t contain it'
       - '  put the value in quotes if it is text'
   - name: 'not a number'
     text: "a: -.NaN\n"
     expect:
-      - 'file:1:4: -.NaN is not a number that a configuration can hold'
+      - 'file:1:4: -.NaN is not a finite number, so a configuration can''t contain it'
       - '  put the value in quotes if it is text'
   - name: 'a NUL in text'
     text: "a: \"x\\0y\"\n"
@@ -370,7 +370,7 @@ cases:
     text: "a: 1\nb: x\x07y\n"
     expect:
       - 'file:2:5: found a control character'
-      - '  write it as "\u0007", in double quotes'
+      - '  write the character as "\u0007", in double quotes'
   - name: 'JSON: half of two escapes'
     text: "{\"a\": \"\\ud83d\"}"
     expect:

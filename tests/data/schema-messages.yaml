@@ -693,11 +693,11 @@ wrong_schemas:
   - name: '$ref: to itself'
     schema: {$ref: '#'}
     expect:
-      - '#: the schema is invalid: its references are circular, or are more than 64 deep'
+      - '#: the schema is invalid: the schema''s references ($ref) are circular, or are nested more than 64 levels deep'
   - name: '$ref: to itself, the long way round'
     schema: {allOf: [{anyOf: [{$ref: '#'}]}]}
     expect:
-      - '#: the schema is invalid: its references are circular, or are more than 64 deep'
+      - '#: the schema is invalid: the schema''s references ($ref) are circular, or are nested more than 64 levels deep'
   - name: '$id below the top'
     schema: {properties: {a: {$id: x}}}
     expect:

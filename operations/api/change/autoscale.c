@@ -56,7 +56,7 @@ static int read_wish(json_object *record, struct decision *decision, memories_er
     json_object *scaled = record_scaled(record);
     decision->group = json_get_string(scaling, "automatic");
     if (!decision->group)
-        return not_scaled(record, "its topology has no scalable group of nodes",
+        return not_scaled(record, "the deployment's topology has no scalable group of nodes",
                           "use a topology that scales: see man memories-autoscale", error);
     json_object *group = json_get_object(json_get_object(scaling, "groups"), decision->group);
     json_object *target = json_get(scaling, "target_cpu_utilization");
@@ -69,12 +69,12 @@ static int read_wish(json_object *record, struct decision *decision, memories_er
     decision->up_ms = past_ms(scaled, "up_ms", decision->now_ms);
     decision->down_ms = past_ms(scaled, "down_ms", decision->now_ms);
     if (!target)
-        return not_scaled(record, "it has no target CPU utilization",
+        return not_scaled(record, "the deployment has no target CPU utilization",
                           "set config.scaling.target_cpu_utilization (memories update)", error);
     const char *key = json_get_string(group, "max_config");
     AUTO_FREE char *hint = text_format("set config.%s (memories update)", key ? key : "swarm.max_nodes");
     return decision->max ? 0
-           : hint        ? not_scaled(record, "it has no maximum number of nodes", hint, error)
+           : hint        ? not_scaled(record, "the deployment has no maximum number of nodes", hint, error)
                          : error_no_memory(error);
 }
 
@@ -144,13 +144,17 @@ static void decide(struct decision *decision)
     decision->wanted = (int64_t)ceil((double)decision->count * ratio);
     decision->wanted = MIN(MAX(decision->wanted, decision->min), decision->max);
     if (decision->wanted == decision->count)
-        none(decision, ratio > 1
-                           ? "the load is above the target, at the largest number of nodes"
-                           : "the load is below the target, and fewer nodes would be above it or below their minimum");
+        none(decision,
+             ratio > 1 ? "the load is above the target, but the deployment already has the largest number of nodes "
+                         "allowed"
+                       : "the load is below the target, but removing a node would raise the load above the target or "
+                         "leave fewer nodes than the minimum");
     else if (decision->wanted > decision->count && seconds_since(decision, decision->up_ms) < decision->up_cooldown_s)
-        none(decision, "the load is above the target; nodes were added within scale_up_cooldown");
+        none(decision, "the load is above the target, but nodes were added recently, and scale_up_cooldown has not "
+                       "passed yet");
     else if (decision->wanted < decision->count && seconds_since(decision, last) < decision->down_cooldown_s)
-        none(decision, "the load is below the target; the number has changed within scale_down_cooldown");
+        none(decision, "the load is below the target, but the number of nodes changed recently, and "
+                       "scale_down_cooldown has not passed yet");
     else {
         decision->action = decision->wanted > decision->count ? "up" : "down";
         decision->reason = ratio > 1 ? "the load is above the target" : "the load is below the target";
@@ -212,7 +216,7 @@ static int make_decision(struct session *session, struct decision *decision, mem
     if (failed)
         return failed;
     if (record_is_leased(session->record)) {
-        none(decision, "something else is being done to the deployment");
+        none(decision, "another operation on the deployment is in progress");
     } else if (strcmp(status, "running")) {
         none(decision, "the deployment is not running");
     } else {

@@ -249,7 +249,7 @@ static void offer_way_out(const struct healing *healing, memories_error **error)
     memories_error *more = NULL;
     if (!node)
         return;
-    error_set(&more, memories_error_code(*error), "%s is not replaced until its machine is deleted", node);
+    error_set(&more, memories_error_code(*error), "%s can't be replaced until its machine is deleted", node);
     error_hint(&more, "if the machine is permanently gone, abandon it with: memories heal %s --node %s --forget",
                session->id, node);
     error_chain(error, more);

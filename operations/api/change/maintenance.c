@@ -130,7 +130,7 @@ static int fail_unconfirmed(const struct session *session, json_object *entries,
     json_object *silent = json_find(entries, "gateway", "down");
     if (silent)
         error_cause(error, "the gateway on node %s does not respond", json_get_string(silent, "node"));
-    error_hint(error, "the change is recorded; check the gateways with: memories status %s", session->id);
+    error_hint(error, "the new maintenance setting is saved; check the gateways with: memories status %s", session->id);
     return MEMORIES_FAILED;
 }
 

@@ -20,11 +20,11 @@ static int settle_config(const struct session *source, memories_config *config, 
         return error_set(error, MEMORIES_INVALID,
                          "a migration requires a complete configuration, and does not accept a backup");
     if (config->name && !text_equals(config->name, name))
-        return error_with_hint(error, MEMORIES_INVALID,
-                               "remove the name from the configuration: the new deployment takes over the name of "
-                               "the old deployment",
-                               "the configuration has the name %s, which is not the name of %s", config->name,
-                               source->id);
+        return error_with_hint(
+            error, MEMORIES_INVALID,
+            "remove `name` from the configuration: the new deployment takes over the name of the old "
+            "deployment",
+            "the configuration has the name %s, which is not the name of %s", config->name, source->id);
 
     return FIRST_FAILURE(config_settle_pair(config, error),
                          environment_require_same(config, record_config(source->record), source->id,

@@ -73,7 +73,8 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
     if (!store)
         return MEMORIES_FAILED;
     if (record && !strcmp(record_id(record), id)) {
-        error_set(error, MEMORIES_CONFLICT, "the deployment %s is already recorded", id);
+        error_set(error, MEMORIES_CONFLICT,
+                  "the deployment %s is already recorded in the state directory, so it needs no recovery", id);
         error_hint(error, "inspect the deployment with: memories show %s", id);
         return MEMORIES_CONFLICT;
     }
@@ -104,10 +105,11 @@ static int require_found(const struct recovery *recovery, json_object *answer)
     }
     if (!session->provider->ops.provider.prepare || json_get_object(answer, "choices"))
         return 0;
-    return error_with_hint(recovery->error, MEMORIES_UNSUPPORTED, "restore memories' state directory from a backup",
-                           "provider %s can find the resources of %s, but can't determine which settings it chose "
-                           "for them when it created them",
-                           session->provider->name, session->id);
+    return error_with_hint(
+        recovery->error, MEMORIES_UNSUPPORTED, "restore memories' state directory from a backup",
+        "provider %s can find the resources of %s, but can't determine the settings that were chosen "
+        "when those resources were created",
+        session->provider->name, session->id);
 }
 
 /* All values have to be given: with other values the programs could not read their own data. */
@@ -441,20 +443,20 @@ static void report_assumed_defaults(const struct recovery *recovery)
         return;
     if (!version_changes_matter(session, &recovery->blueprint, DEFAULTS_1_0, defaults_parse(DEFAULTS_NEWEST)))
         return;
-    session_printf(
-        session, MEMORIES_EVENT_WARNING, "note",
-        "defaults: \"%s\" is assumed; if the deployment used other defaults, such as \"1.0\" from memories 1.0.0, "
-        "add that key to the file and run this before any other change: memories update %s FILE",
-        defaults_text(DEFAULTS_IMPLICIT), session->id);
+    session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                   "defaults: \"%s\" is assumed; if the deployment used other defaults, such as \"1.0\" from "
+                   "memories 1.0.0, set `defaults` in the configuration file, and before any other change run: "
+                   "memories update %s FILE",
+                   defaults_text(DEFAULTS_IMPLICIT), session->id);
 }
 
 static void warn_of_previous_secrets(struct session *session)
 {
     if (register_complete_since_ms(session->record))
         session_say(session, MEMORIES_EVENT_WARNING, "note",
-                    "previous values of secrets can't be recovered, so older log lines may show them; files that "
-                    "contain those values are excluded from uploads to the nodes only if this state directory still "
-                    "has the values' fingerprints and the fingerprint key");
+                    "previous values of secrets can't be recovered, so older log lines may show them unmasked. "
+                    "Files that contain such a value may also be uploaded to the nodes, unless this state "
+                    "directory still has the value's fingerprint and the fingerprint key");
 }
 
 /* ---- The record ---- */
@@ -546,7 +548,8 @@ static memories_deployment *attempt(memories_context *context, const char *id, c
 
     if (*detected == DEFAULTS_UNKNOWN && (*detected = find_better_defaults(&recovery)) != DEFAULTS_UNKNOWN) {
         session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                       "the resources match defaults: \"%s\", so the configuration is read again with those defaults",
+                       "the resources match defaults: \"%s\" (a different version of the default settings), so the "
+                       "configuration is read again with that version",
                        defaults_text(*detected));
         return NULL;
     }

@@ -59,7 +59,7 @@ static int refuse_foreign(struct session *session, const struct backup_file *fil
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
                            "deploy the backup as a new deployment: memories deploy --from FILE --name NEW",
-                           "%s is a backup of an application, and %s runs %s", file->name, session->id, title);
+                           "%s is a backup of an application, but %s runs %s", file->name, session->id, title);
 }
 
 static int refuse_moved(const struct session *session, json_object *then, memories_error **error)
@@ -71,7 +71,8 @@ static int refuse_moved(const struct session *session, json_object *then, memori
     return error_with_hint(error, MEMORIES_CONFLICT,
                            "restore that point in time as a new deployment: memories deploy --from ADDRESS --at TIME "
                            "--name NEW",
-                           "the data of %s has moved between `database` and `uses` since that point in time",
+                           "since that point in time, %s has switched between its own database (`workload.database`) "
+                           "and another deployment's database (`uses`)",
                            session->id);
 }
 
@@ -134,7 +135,8 @@ static void tell_origin(struct session *session, const struct backup_file *file,
     AUTO_JSON json_object *users = uses_find_users(session);
     json_each(users, user)
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                       "this includes the data that %s stores in this deployment", uses_name_of(user));
+                       "a restore replaces all data; this includes the data that %s stores in this deployment",
+                       uses_name_of(user));
 }
 
 /* For a new deployment that was begun with a backup on another machine. It may have no nodes yet. */
@@ -159,8 +161,8 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
     if (!failed && pending_is_restoring(session->record, "wanted"))
         return give_again(session, source, flags, error);
     if (!failed)
-        failed =
-            FIRST_FAILURE(protection_refuse(session, "a restore over its data", error), refuse_lost(session, error));
+        failed = FIRST_FAILURE(protection_refuse(session, "a restore that overwrites its data", error),
+                               refuse_lost(session, error));
     AUTO_JSON json_object *whole = failed ? NULL : backup_secrets_read(session->context, &file);
     bool has_release = restore_changes_release(session, whole);
     if (has_release)

@@ -198,7 +198,7 @@ static int refuse_moved(const struct listening *listening, memories_error **erro
     if (!records || json_find(records, "id", listening->id))
         return records ? 0 : MEMORIES_FAILED;
     return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "follow the events again on a machine that now has the deployment's records",
+                           "run the command again on a machine that now has the deployment's records",
                            "%s has moved into or out of the shared state", listening->id);
 }
 

@@ -216,7 +216,9 @@ static void *follow_services(void *argument)
 static void advise_plain_logs(const struct session *session, memories_error **error)
 {
     AUTO_FREE char *known = STEAL((*error)->hint);
-    error_hint(error, "without the options that require timestamps, memories logs %s reads the files on the nodes%s%s",
+    error_hint(error,
+               "if you omit the options that require timestamps, `memories logs %s` reads the log files on "
+               "the nodes%s%s",
                session->id, known ? "; else " : "", known ? known : "");
 }
 
@@ -300,8 +302,8 @@ static int read_options(struct log_request *wanted, const struct memories_log_op
         return MEMORIES_INVALID;
     if (!options.until || wanted->since_ms <= wanted->until_ms)
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "set `since` to the earlier time",
-                           "since (%s) is later than until (%s)", options.since, options.until);
+    return error_with_hint(error, MEMORIES_INVALID, "set `since` to a time before `until`",
+                           "`since` (%s) is later than `until` (%s)", options.since, options.until);
 }
 
 /* Plugins that are older than timestamps send only text. */
@@ -310,7 +312,8 @@ static int require_times(const struct plugin *plugin, bool has_logs, memories_er
     if (!has_logs || json_get_bool(plugin->description, "log_timestamps", false))
         return 0;
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "without the options that require timestamps, memories logs prints one log after another",
+                           "omit the options that require timestamps; `memories logs` then prints one log after "
+                           "another, without merging them by time",
                            "%s does not report timestamps for log lines", plugin->name);
 }
 

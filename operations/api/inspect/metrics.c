@@ -68,15 +68,17 @@ static int parse_range(const char *start, const char *end, uint32_t period_s, st
 {
     *range = (struct range){ .end_ms = clock_now_ms(), .period_s = period_s ? period_s : 300 };
     if (end && clock_parse(end, &range->end_ms))
-        return error_set(error, MEMORIES_INVALID, "the end \"%s\" is not a time like 2026-02-25T00:00:00Z", end);
+        return error_set(error, MEMORIES_INVALID, "the end time \"%s\" is not a time like 2026-02-25T00:00:00Z", end);
     range->start_ms = range->end_ms - 3600 * 1000;
     if (start && clock_parse(start, &range->start_ms))
-        return error_set(error, MEMORIES_INVALID, "the start \"%s\" is not a time like 2026-02-24T00:00:00Z", start);
+        return error_set(error, MEMORIES_INVALID, "the start time \"%s\" is not a time like 2026-02-24T00:00:00Z",
+                         start);
     if (range->start_ms >= range->end_ms) {
         const char *last = CLOCK_TEXT(range->end_ms, false);
-        return error_with_hint(error, MEMORIES_INVALID,
-                               "the end defaults to now, and the start defaults to one hour before the end",
-                               "the start, %s, is not before the end, %s", CLOCK_TEXT(range->start_ms, false), last);
+        return error_with_hint(
+            error, MEMORIES_INVALID,
+            "the end of the time range defaults to now, and its start defaults to one hour before the end",
+            "the start, %s, is not before the end, %s", CLOCK_TEXT(range->start_ms, false), last);
     }
     if ((range->end_ms - range->start_ms) / 1000 / range->period_s <= POINTS_MAX)
         return 0;

@@ -38,9 +38,10 @@ static int check(const struct session *session, json_object *shipment, const cha
                  memories_error **error)
 {
     if (!shipment || shipment_stand_in(shipment) || !json_get(record_config(session->record), "workload")) {
-        error_set(error, MEMORIES_UNSUPPORTED, "%s has no application with workload.directory, release or jobs",
+        error_set(error, MEMORIES_UNSUPPORTED,
+                  "%s has no application with `workload.directory`, `workload.release` or `workload.jobs`",
                   session->id);
-        error_hint(error, "`memories exec %s` runs a program on a node", session->id);
+        error_hint(error, "to run a program on a node, use `memories exec %s`", session->id);
         return MEMORIES_UNSUPPORTED;
     }
     json_object *owner = shipment_has_engine(shipment) ? json_get(shipment, "engine") : shipment;
@@ -205,9 +206,11 @@ static int run(memories_context *context, const char *id, const struct memories_
         return MEMORIES_INVALID;
     bool shares_input = options.flags & MEMORIES_EXEC_INPUT;
     if (options.flags & MEMORIES_EXEC_TERMINAL)
-        return error_with_hint(error, MEMORIES_INVALID,
-                               "request the program's command line instead, and run it in your terminal",
-                               "MEMORIES_EXEC_TERMINAL: the library can't run a program in a terminal");
+        return error_with_hint(
+            error, MEMORIES_INVALID,
+            "ask the library for the program's command line instead, and run that command line in your "
+            "terminal",
+            "MEMORIES_EXEC_TERMINAL: the library can't run a program in a terminal");
     if (streams.input && (job || shares_input))
         return error_set(error, MEMORIES_INVALID, "`input` can't be given %s",
                          job ? "to a job" : "with MEMORIES_EXEC_INPUT");

@@ -56,7 +56,7 @@ static memories_deployment *gone(memories_context *context, const char *id_or_na
                   "%s was removed from the shared state, and may still exist in another machine's "
                   "state directory",
                   id);
-        error_hint(error, "see who removed it with: memories events %s", id);
+        error_hint(error, "see who removed the deployment with: memories events %s", id);
         return NULL;
     }
     json_object *json = json_build(JSON_TEXT("deployment_id", id), JSON_TEXT("id", id), JSON_TEXT("status", "deleted"));

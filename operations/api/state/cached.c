@@ -82,8 +82,8 @@ static int require_copy(struct state *state, const struct log *log, memories_err
     if (failed || finding.is_gone || (failed = error_move(error, STEAL(finding.fault))) ||
         (failed = bundles_count_lacking(finding.replica, &lacking, error)) || !lacking)
         return failed;
-    return error_set(error, MEMORIES_FAILED, "the files of %zu of its releases are missing from the shared state",
-                     lacking);
+    return error_set(error, MEMORIES_FAILED,
+                     "the files of %zu of the deployment's releases are missing from the shared state", lacking);
 }
 
 static bool is_cached(const struct state *state, const struct log *log)
@@ -185,8 +185,10 @@ static int require_no_later_entry(struct replica *replica, memories_error **erro
         return failed;
     error_set(error, MEMORIES_CONFLICT, "%s may have changes to %s that this machine's copy lacks",
               place_address(replica->state->place), replica->log.id);
-    error_cause(error, "its damaged log goes up to entry %lld, and this machine's cache up to %lld", (long long)last,
-                (long long)seen);
+    error_cause(error,
+                "the deployment's damaged log in the shared state ends at entry %lld, but this machine's "
+                "cache ends at entry %lld",
+                (long long)last, (long long)seen);
     error_hint(error, "run the same command on the machine that used the deployment last; to delete the missing log "
                       "entries permanently, add --allow-data-loss");
     return MEMORIES_CONFLICT;
@@ -306,7 +308,7 @@ static int reset(struct state *state, memories_error **error)
         return error_with_hint(error, MEMORIES_NOT_FOUND,
                                "restore the shared state from this machine's cache with `memories state push "
                                "--from-cache`",
-                               "%s has no shared state to accept in place of this machine's cache",
+                               "%s has no shared state that could replace this machine's cached copy",
                                place_address(state->place));
     if (problem)
         return error_move(error, STEAL(problem));

@@ -133,8 +133,8 @@ static int refuse_unfinished(json_object *record, memories_error **error)
 static int refuse_taken(const char *where, const char *word, memories_error **error)
 {
     error_set(error, MEMORIES_CONFLICT, "%s already has a deployment %s", where, word);
-    error_hint(error, "`memories state` shows where each deployment is stored; a shared deployment can be pulled to "
-                      "another --state-dir");
+    error_hint(error, "run `memories state` to see where each deployment is stored; to avoid the conflict, you can "
+                      "pull a shared deployment into another --state-dir");
     return MEMORIES_CONFLICT;
 }
 
@@ -289,7 +289,7 @@ static int pull(struct move *move, json_object *record, bool is_shared, memories
     if (move->mark && remove_own(move, error))
         return MEMORIES_FAILED;
     error_set(error, MEMORIES_NOT_FOUND, "somebody else has pulled or deleted %s in the meantime", move->id);
-    error_hint(error, "see who did so with: memories events %s", move->id);
+    error_hint(error, "see who pulled or deleted the deployment with: memories events %s", move->id);
     return MEMORIES_NOT_FOUND;
 }
 

@@ -22,11 +22,11 @@ agent_clock 600
 agent_start
 
 echo "what keeps the library from deciding is told"
-wait_until 20 events_have one "it has no maximum number of nodes"
+wait_until 20 events_have one "the deployment has no maximum number of nodes"
 
 echo "a person's change begins the cooldown too"
 expect 0 memories update one --set fake_nodes=3 --set fake_nodes_max=8
-wait_until 20 events_say_over one "it has no maximum number of nodes" # so the agent has had a decision
+wait_until 20 events_say_over one "the deployment has no maximum number of nodes" # so the agent has had a decision
 expect 0 memories update one --set scaling.scale_up_cooldown=0
 wait_until 20 events_have one "the load is 80.0 % and the target is 50 %, but the configuration allows no more than these 8"
 has_nodes one 8 || fail "not 8 nodes: $out"

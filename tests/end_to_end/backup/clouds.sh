@@ -231,7 +231,7 @@ expect 0 env MEMORIES_OPERATION_TIMEOUT_S=5 "$cloud_program" deploy --from "$bac
 cloud_gone new
 touch "$FAR.closed"
 expect 1 "$cloud_program" deploy --from "$backup" "$test_dir/new.yaml" --name new --timeout 30
-contains "$err" "could not be used within 30 s"
+contains "$err" "did not become usable within 30 s"
 contains "$err" "connection refused"
 cloud_is state '{}'
 echo "Permission denied (publickey)." >"$FAR.denied"

@@ -43,7 +43,7 @@ echo "so does a key that may only put and list"
 bucket_set '{"no_replacing": false, "no_reading": true}'
 expect 0 memories backup one "s3://bucket/backups/wednesday.backup?endpoint=$bucket_url"
 test -s "$objects/wednesday.backup"
-refuses s3://bucket/backups/wednesday.backup "can't read it"
+refuses s3://bucket/backups/wednesday.backup "can't read the existing object"
 bucket_set '{"no_deleting": false, "no_reading": false}'
 
 # leave_room MIB: and 4 more, if the store gives up its reserve

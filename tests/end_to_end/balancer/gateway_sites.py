@@ -165,7 +165,7 @@ class Routing(SitesCase):
     def test_a_target_has_to_prove_itself_if_the_route_says_so(self):
         first, second = self.start_server("first"), self.start_server("second")
         route = site("a.test", targets=[first], verify=True, **TO_SERVER)
-        self.assertIn("needs tls and a fallback_authority", self.offer(route) or "")
+        self.assertIn("requires `tls` in the route and `fallback_authority`", self.offer(route) or "")
         self.set({**route, "targets": [first, second], "verify": False}, authority=self.own("first"))
         self.gateway.await_route(working=2)
         self.set({**route, "targets": [first, second]}, authority=self.own("first"))

@@ -79,7 +79,7 @@ with '{ports: [{port: 443, to: 8080, certificate: "secret:site"}]}'
 expect 0 memories validate "$file"
 contains "$err" 'the secret site has no value; provide it with --secret site=FILE'
 expect 3 memories deploy "$file"
-contains "$err" "config.network.load_balancer.ports[0].certificate: the site's certificate can't be used: its secret has no value"
+contains "$err" "config.network.load_balancer.ports[0].certificate: the site's certificate can't be used: the secret that should contain the certificate has no value"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -days 3 \
     -keyout "$test_dir/key.pem" -out "$test_dir/chain.pem" 2>/dev/null
 expect 3 memories deploy "$file" --secret site="$test_dir/chain.pem"

@@ -120,7 +120,7 @@ rm "$FAR/other.log"
 expect 1 memories logs shop --service other
 contains "$err" 'no logs of a service "other"'
 expect 1 memories logs shop --since -1h
-contains "$err" "without the options that require timestamps, memories logs"
+contains "$err" "omit the options that require timestamps"
 
 echo "they are followed over a lost connection, a rotation, and into a new log"
 echo old >"$FAR/workload.log"

@@ -44,7 +44,7 @@ first=$(served_end node1)
 expect 0 in_days 400 memories status "$id"
 case $out in *ertificates*) fail "a warning 425 days ahead: $out" ;; esac
 expect 0 in_days 800 memories status "$id"
-contains "$out" "\`memories start $id\` renews them"
+contains "$out" "\`memories start $id\` renews the certificates"
 expect 0 in_days 800 memories status "$id" --json
 contains "$out" '"valid_until"'
 
@@ -70,7 +70,7 @@ wait_until 30 grep -q 'certificate has expired' "$MEMORIES_STATE_DIR/local/$id/n
 kill $starting
 wait $starting || true
 expect 0 memories status "$id"
-contains "$out" "nodes are rejected: \`memories start $id\` renews them, and keeps all data"
+contains "$out" "nodes are rejected: \`memories start $id\` renews the certificates, and keeps all data"
 expect 0 memories start "$id"
 equal "$(of "s['status']")" running
 contains "$(ask /v3/kv/range '{"key":"Y29sb3Vy"}')" '"value":"Z3JlZW4="'

@@ -8,7 +8,7 @@ echo "a cluster is refused with the provider's name and a remedy"
 for command in plan deploy; do
     expect 3 memories $command cluster.yaml
     contains "$err" "there is no address for node node1"
-    contains "$err" "provider lease only learns the address after creating the node"
+    contains "$err" "provider lease learns a node's address only after creating the node"
     contains "$err" "ask the author of lease to name an \`address_resource\`"
 done
 [ ! -e "$MEMORIES_STATE_DIR/lease" ] || fail "something was created"

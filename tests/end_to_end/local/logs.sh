@@ -65,7 +65,7 @@ expect 2 memories logs talk --since yesterday
 contains "$err" '--since: "yesterday" is not a time'
 expect 2 memories logs talk --follow --until now
 expect 2 memories logs talk --since 1m --until 1h
-contains "$err" "is later than until"
+contains "$err" 'is later than `until`'
 
 # New lines come also from a service that was started again.
 memories logs talk --follow --service asks --lines 1 >"$test_dir/followed" &

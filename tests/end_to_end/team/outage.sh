@@ -65,7 +65,7 @@ equal "$(job events site --last 1000 | matching -c 'from cache')" 3
 echo "files that the bucket has lost keep the machine from leaving"
 find "$bucket_objects" -type f -path '*files*' -delete
 expect 1 memories state leave
-contains "$err" "the files of 2 of its releases are missing"
+contains "$err" "the files of 2 of the deployment's releases are missing"
 
 echo "a bucket that has lost everything is filled again"
 find "$bucket_objects" -type f -delete

@@ -104,7 +104,8 @@ START_TEST(endless_work_is_given_up)
     AUTO_JSON json_object *document = json_tokener_parse(bytes);
     AUTO_JSON json_object *value = json_object_new_string("x");
     AUTO_FREE char *found = say(document, value);
-    ck_assert_str_eq(found, "#: the schema is invalid: its references are circular, or are more than 64 deep");
+    ck_assert_str_eq(found, "#: the schema is invalid: the schema's references ($ref) are circular, or are nested more "
+                            "than 64 levels deep");
 }
 END_TEST
 

@@ -96,27 +96,33 @@ static const struct {
     { FOUR ALL("45.1"), 0, 0, "none", 4, "the load is near the target" },
     /* and not to fewer that would be above it: 44.9 × 4 / 3 is 59.9. */
     { FOUR ALL("44.9"), 0, 0, "none", 4,
-      "the load is below the target, and fewer nodes would be above it or below their minimum" },
+      "the load is below the target, but removing a node would raise the load above the target or leave fewer "
+      "nodes than the minimum" },
     { FOUR ALL("37.6"), 0, 0, "none", 4,
-      "the load is below the target, and fewer nodes would be above it or below their minimum" },
+      "the load is below the target, but removing a node would raise the load above the target or leave fewer "
+      "nodes than the minimum" },
     /* Never beyond the bounds. */
     { ONE "100}}}", 0, 0, "up", 2, "the load is above the target" },
     { "{fake_nodes: 3, fake_nodes_max: 4, " SCALING ", fake: {load: {node1: 99}}}", 0, 0, "up", 4,
       "the load is above the target" },
     { "{fake_nodes: 4, fake_nodes_max: 4, " SCALING ", fake: {load: {node1: 99}}}", 0, 0, "none", 4,
-      "the load is above the target, at the largest number of nodes" },
+      "the load is above the target, but the deployment already has the largest number of nodes allowed" },
     { ONE "1}}}", 0, 0, "none", 1,
-      "the load is below the target, and fewer nodes would be above it or below their minimum" },
+      "the load is below the target, but removing a node would raise the load above the target or leave fewer "
+      "nodes than the minimum" },
     { FOUR ALL("0"), 0, 0, "down", 1, "the load is below the target" },
     /* More nodes wait for the last that were added only, */
-    { FOUR ALL("80"), 99, 0, "none", 4, "the load is above the target; nodes were added within scale_up_cooldown" },
+    { FOUR ALL("80"), 99, 0, "none", 4,
+      "the load is above the target, but nodes were added recently, and scale_up_cooldown has not passed yet" },
     { FOUR ALL("80"), 101, 0, "up", 7, "the load is above the target" },
     { FOUR ALL("80"), 0, 2, "up", 7, "the load is above the target" },
     /* fewer for both. */
     { FOUR ALL("20"), 0, 199, "none", 4,
-      "the load is below the target; the number has changed within scale_down_cooldown" },
+      "the load is below the target, but the number of nodes changed recently, and scale_down_cooldown has "
+      "not passed yet" },
     { FOUR ALL("20"), 199, 0, "none", 4,
-      "the load is below the target; the number has changed within scale_down_cooldown" },
+      "the load is below the target, but the number of nodes changed recently, and scale_down_cooldown has "
+      "not passed yet" },
     { FOUR ALL("20"), 201, 201, "down", 2, "the load is below the target" },
     /* A clock that was set back holds them up for some minutes at most. */
     { FOUR ALL("80"), -200, 0, "none", 4, "nothing is measured yet" },
@@ -254,7 +260,7 @@ START_TEST(it_waits_while_something_else_is_done)
     int code = autoscale(MEMORIES_AUTOSCALE_ONCE, &error);
     expect_no_error(code, error);
     ck_assert_str_eq(json_get_string(heard.last, "action"), "none");
-    ck_assert_str_eq(json_get_string(heard.last, "reason"), "something else is being done to the deployment");
+    ck_assert_str_eq(json_get_string(heard.last, "reason"), "another operation on the deployment is in progress");
     store_lease_release(store, lease);
     store_close(store);
     ck_assert_str_eq(api_nodes(), "node1 node2");
@@ -340,11 +346,11 @@ START_TEST(what_is_missing_is_said)
     static const struct {
         const char *topology, *body, *what, *hint;
     } cases[] = {
-        { "fake", "{fake_nodes_max: 4}", "it has no target CPU utilization",
+        { "fake", "{fake_nodes_max: 4}", "the deployment has no target CPU utilization",
           "set config.scaling.target_cpu_utilization (memories update)" },
-        { "fake", "{" SCALING "}", "it has no maximum number of nodes",
+        { "fake", "{" SCALING "}", "the deployment has no maximum number of nodes",
           "set config.swarm.max_nodes (memories update)" },
-        { "fixed", "{" SCALING "}", "its topology has no scalable group of nodes",
+        { "fixed", "{" SCALING "}", "the deployment's topology has no scalable group of nodes",
           "use a topology that scales: see man memories-autoscale" },
     };
     memories_error *error = NULL;

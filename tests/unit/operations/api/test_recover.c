@@ -163,7 +163,8 @@ END_TEST
 START_TEST(wrong_ones_are_refused)
 {
     api_deploy("{fake_nodes: 1}");
-    AUTO_FREE char *message = text_format("the deployment %s is already recorded", api_id());
+    AUTO_FREE char *message =
+        text_format("the deployment %s is already recorded in the state directory, so it needs no recovery", api_id());
     AUTO_FREE char *hint = text_format("inspect the deployment with: memories show %s", api_id());
     expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT, message, hint);
     expect_refused("fake-fake-20200101-000000", "{fake_nodes: 1}", MEMORIES_NOT_FOUND,
@@ -199,7 +200,8 @@ END_TEST
 START_TEST(a_provider_that_finds_nothing_says_so)
 {
     api_deploy("{fake_nodes: 1}");
-    struct plugin *provider = (struct plugin *)loader_open(MEMORIES_PLUGIN_PROVIDER, "fake", api_plugin_path(), NULL, NULL);
+    struct plugin *provider =
+        (struct plugin *)loader_open(MEMORIES_PLUGIN_PROVIDER, "fake", api_plugin_path(), NULL, NULL);
     ck_assert_ptr_nonnull(provider);
     provider->ops.provider.discover = NULL;
     api_lose_store(); /* with a new context, which finds the plugin as it is now */

@@ -194,7 +194,7 @@ START_TEST(what_can_not_be_packed_is_named)
     expect_refusal("app", MEMORIES_INVALID, "can't read app/x", "Permission denied");
     ck_assert(!(is_root && seteuid(0)));
     cancel = 1;
-    expect_refusal("app", MEMORIES_CANCELLED, "cancelled while app was packed", NULL);
+    expect_refusal("app", MEMORIES_CANCELLED, "cancelled while app was being packed", NULL);
 }
 END_TEST
 

@@ -62,8 +62,9 @@ END_TEST
 START_TEST(a_nul_byte)
 {
     AUTO_FREE char *found = parse("a: 1\0b: 2\n", 10);
-    ck_assert_str_eq(found, "file:1:5: found a NUL character\n  if this is UTF-16 without a byte order mark, save it "
-                            "as UTF-8");
+    ck_assert_str_eq(found,
+                     "file:1:5: found a NUL character\n  if the file is UTF-16 without a byte order mark, save it "
+                     "as UTF-8");
 }
 END_TEST
 
@@ -304,7 +305,7 @@ START_TEST(whole_and_bare_files)
         { "topology: standalone\nprovidr: aws\n",
           "file.yaml:2: providr: `providr` is not a known key\n  did you mean `provider`?" },
         { "topology: standalone\nregion: x\n",
-          "file.yaml:2: region: `region` is not a known key\n  except for topology, provider and name, all keys "
+          "file.yaml:2: region: `region` is not a known key\n  except for `topology`, `provider` and `name`, all keys "
           "belong under `config`" },
         { "topology: 5\n", "file.yaml:1: topology: expected a string, found 5" },
         { "topology: Standalone\n",
