@@ -39,7 +39,7 @@ static int refuse_unfit(const struct backup_file *file, struct transfer_side to,
         error_cause(error, "only the notes of a Memories Server, or the files of a workload, can be transferred to "
                            "another topology");
         error_hint(error,
-                   "give the configuration the same key as the backup, `server` or `workload`; or use "
+                   "configure the same section as in the backed-up deployment (`server` or `workload`), or use "
                    "topology %s",
                    from.topology);
     }
@@ -183,14 +183,14 @@ static int compare_counts(const struct conversion *conversion, json_object *befo
         return error_no_memory(error);
 
     if (json_says(after, "digest", json_get_string_or(before, "digest", ""))) {
-        session_printf(conversion->session, MEMORIES_EVENT_PHASE, "restore", "converted, and verified by counting: %s",
-                       has);
+        session_printf(conversion->session, MEMORIES_EVENT_PHASE, "restore",
+                       "the backup was converted, and verified by counting its contents: %s", has);
         return 0;
     }
 
     error_set(error, MEMORIES_INTERNAL, "the conversion of %s altered its data; nothing was restored",
               conversion->file->name);
-    error_cause(error, "the backup has %s; the result has %s", had, has);
+    error_cause(error, "the backup has %s; the converted backup has %s", had, has);
     error_hint(error, "report this as a bug, and keep the backup");
     return MEMORIES_INTERNAL;
 }

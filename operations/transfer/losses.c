@@ -40,7 +40,7 @@ static int compare_tokens(struct transfer_side from, struct transfer_side to, to
 
 static int add_lost_token(const char *title, json_object *before, json_object *after, json_object *losses)
 {
-    return after ? 0 : json_set_format(losses, title, "%s (server.gateway does not grant it)", title);
+    return after ? 0 : json_set_format(losses, title, "%s (not configured in server.gateway)", title);
 }
 
 /* New string. */
@@ -61,7 +61,7 @@ static int note_changed_token(const char *title, json_object *before, json_objec
     if (!after || text_equals(had, gets))
         return 0;
 
-    AUTO_FREE char *text = text_format("%s keeps its value, but gets %s; it had %s", title, gets, had);
+    AUTO_FREE char *text = text_format("%s keeps its value, but gets %s instead of %s", title, gets, had);
     return notes_warn(notes, "config.server.gateway.tokens", text);
 }
 
@@ -94,7 +94,8 @@ static int add_lost_use(struct transfer_side from, struct transfer_side to, json
         return MEMORIES_NO_MEMORY;
 
     if (!new_id)
-        return json_set_format(losses, kind, "%s, whose data stays there: add it to `uses`", kind);
+        return json_set_format(losses, kind, "%s, whose data stays in that deployment: add that deployment to `uses`",
+                               kind);
     if (!had || text_equals(had, gets))
         return 0;
     return json_set_format(losses, kind,
@@ -110,9 +111,12 @@ static int add_stores(json_object *workload, json_object *losses)
 {
     if (json_get(workload, "database") &&
         json_set_string(losses, TRANSFER_LOSS_DATABASE,
-                        "the data of workload.database (first move it into a cluster, with `uses`)"))
+                        "the data of workload.database (first move the data into a PostgreSQL cluster, and list the "
+                        "cluster in `uses`)"))
         return MEMORIES_NO_MEMORY;
-    return json_get(workload, "cache") ? json_set_string(losses, TRANSFER_LOSS_CACHE, "the keys of workload.cache") : 0;
+    return json_get(workload, "cache")
+               ? json_set_string(losses, TRANSFER_LOSS_CACHE, "the data stored in workload.cache")
+               : 0;
 }
 
 static int add_left_out(json_object *report, json_object *losses)
@@ -161,8 +165,8 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
                   "data that was written since the check at the start of the migration can't be transferred to the "
                   "new deployment");
         error_cause(error, "the new deployment would lack %s", json_object_get_string(text));
-        error_hint(error, "add a location for that data to the configuration, or run the command again, which lists "
-                          "the data first");
+        error_hint(error, "add a location for that data to the configuration, or run the command again: its initial "
+                          "check then lists the data that would be lost");
         return MEMORIES_CONFLICT;
     }
     return 0;

@@ -209,10 +209,11 @@ static int add_lost_mount(const struct places *new, json_object *mount, json_obj
 
     AUTO_FREE char *kind = text_format("the mount of the volume %s at /%s in %s", volume, path_of(mount),
                                        json_get_string(mount, "program"));
-    return !kind || json_set_format(losses, kind,
-                                    "%s: its files are transferred, but are not visible there, so add %s:/%s to "
-                                    "`volumes`",
-                                    kind, volume, path_of(mount));
+    return !kind ||
+           json_set_format(losses, kind,
+                           "%s: the volume's files are transferred, but are not visible at that path, so add %s:/%s to "
+                           "`volumes`",
+                           kind, volume, path_of(mount));
 }
 
 int places_add_losses(struct transfer_side from, struct transfer_side to, json_object *losses)
@@ -244,8 +245,9 @@ int places_note_unkept(struct transfer_side from, struct transfer_side to, json_
         return MEMORIES_NO_MEMORY;
 
     json_each(old.keep, kept) {
-        AUTO_FREE char *text = text_format("this list lacks %s%s, so the files at that path are no longer persistent",
-                                           is_absolute(kept) ? "/" : "", path_of(kept));
+        AUTO_FREE char *text =
+            text_format("`keep` does not list %s%s, so the files at that path are no longer persistent",
+                        is_absolute(kept) ? "/" : "", path_of(kept));
         if (!still_lasts(&new, kept) && notes_warn(notes, "config.workload.keep", text))
             return MEMORIES_NO_MEMORY;
     }

@@ -95,7 +95,9 @@ static int count_notes(struct session *session, const char *server, const char *
 static int pass_uncounted(struct session *session, const char *why)
 {
     session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                   "the notes were counted in the converted backup, but not on the server: %s", why);
+                   "the notes were counted in the converted backup, but the count could not be verified on the "
+                   "server: %s",
+                   why);
     return 0;
 }
 
@@ -153,8 +155,8 @@ int transfer_recount(struct session *session, memories_error **error)
     const char *server = json_get_string(json_get(environment, "variables"), "MEMORIES_SERVER_URL");
     const char *token = find_token_of_all_spaces(session);
     if (!server || !token)
-        return pass_uncounted(session,
-                              server ? "this machine has no token for all spaces" : "the server has no address");
+        return pass_uncounted(session, server ? "this computer has no token with access to all spaces"
+                                              : "the server has no address");
     return compare(session, server, token, wanted, error);
 }
 

@@ -14,8 +14,8 @@ static void warn_of_unknown(struct session *session, json_object *header, const 
 {
     if (!json_get(json_get(header, "token_digests"), name))
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                       "the token %s gets a new value, so its clients must be updated: the backup is from an earlier "
-                       "release, and its deployment is not in this state directory",
+                       "the token %s gets a new value, so its clients must be updated: the backup was made by an "
+                       "earlier release, and the original deployment is not in this state directory",
                        name);
     else if (!json_get(json_get(header, "tokens"), name))
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",

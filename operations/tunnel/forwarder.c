@@ -56,7 +56,7 @@ static int listen_at(int listener, struct in_addr host, struct forwarder *forwar
                          forwarder->fixed_port, strerrordesc_np(errno));
 
     if (getsockname(listener, (struct sockaddr *)&address, &size))
-        return error_set_errno(error, errno, "can't get the port of a socket");
+        return error_set_errno(error, errno, "can't get the port number of the tunnel's socket");
     forwarder->local_port = ntohs(address.sin_port);
     return 0;
 }
@@ -96,7 +96,7 @@ static int start(struct forwarder *forwarder, struct in_addr host, int file, mem
         return failed;
 
     if (ftruncate(file, 0) || dprintf(file, "%d\n", forwarder->local_port) < 0)
-        return error_set_errno(error, errno, "can't store a forwarder's port in the state directory");
+        return error_set_errno(error, errno, "can't store the port number of a port forwarder in the state directory");
     return run_program(forwarder, file, listener, error);
 }
 
@@ -104,7 +104,7 @@ static int reuse(struct forwarder *forwarder, int file, memories_error **error)
 {
     char port[8] = "";
     if (read(file, port, sizeof port - 1) < 0 || futimens(file, NULL))
-        return error_set_errno(error, errno, "can't read a forwarder's port from the state directory");
+        return error_set_errno(error, errno, "can't read the port number of a port forwarder from the state directory");
     forwarder->local_port = atoi(port);
     return 0;
 }

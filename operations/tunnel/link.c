@@ -175,7 +175,8 @@ void link_receive(struct link *link, bool (*on_frame)(const struct frame *frame,
         look_for_relay(link);
     }
     if (link->state == LINK_UP && !take_frames(link, on_frame, user_data))
-        link_stop(link, "the login session printed output that did not come from the relay");
+        link_stop(link, "the login session on the node printed unexpected output, which did not come from the "
+                        "tunnel's relay program");
     else if (!goes_on && link->state == LINK_UP)
         link_stop(link, "the login session was disconnected");
     else if (!goes_on)

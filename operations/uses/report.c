@@ -159,7 +159,10 @@ static int judge(struct session *session, size_t index, json_object *entry)
         return warn(entry, change, "update", session->id);
     return runs && !record_is_leased(session->record) && uses_is_shut_out(session, record) &&
            (json_set_bool(entry, "shut_out", true) ||
-            warn(entry, "has no recorded firewall rule for some of the nodes, or no account", "resume", session->id));
+            warn(entry,
+                 "has no recorded firewall rule for some of this deployment's nodes, or no account for this "
+                 "deployment",
+                 "resume", session->id));
 }
 
 static int add_entries(struct session *session, json_object *status, memories_error **error)

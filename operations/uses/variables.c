@@ -35,7 +35,7 @@ static struct session *open_used(memories_context *context, const char *name, me
         error_move(error, STEAL(problem));
     else
         refuse(MEMORIES_NOT_FOUND, name, "there is no deployment with this name or id",
-               "deploy or recover it first, or specify a deployment that `memories list` shows", error);
+               "deploy or recover that deployment first, or specify a deployment that `memories list` shows", error);
     return NULL;
 }
 
@@ -55,30 +55,31 @@ static int check_usable(const struct reading *reading, const struct session *oth
         return refuse(MEMORIES_INVALID, name, "a deployment can't use itself", "remove it from `uses`", error);
     if (is_namesake(reading->blueprint, other, name))
         return refuse(
-            MEMORIES_CONFLICT, name, "on this machine, that name refers to another deployment, which is not shared",
+            MEMORIES_CONFLICT, name, "on this computer, that name refers to another deployment, which is not shared",
             "if you mean the unshared deployment, share it with `memories state push`, or specify its id", error);
     if (blueprint_is_on_this_machine(other->provider) && !blueprint_is_on_this_machine(reading->provider))
-        return refuse(MEMORIES_INVALID, name, "its nodes are only reachable from this machine",
+        return refuse(MEMORIES_INVALID, name, "that deployment's nodes are only reachable from this machine",
                       "deploy both deployments with the same provider", error);
     if (!record_has_goal(other->record, "running"))
-        return refuse(MEMORIES_CONFLICT, name, "it is not running", "start a stopped deployment with `memories start`",
-                      error);
+        return refuse(MEMORIES_CONFLICT, name, "that deployment is not running",
+                      "start a stopped deployment with `memories start`", error);
     return 0;
 }
 
 static int add_variables(json_object *all, json_object *variables, const char *name, memories_error **error)
 {
     if (!json_first_entry(variables))
-        return refuse(MEMORIES_INVALID, name, "it provides no environment variables for clients",
-                      "connect to the addresses that `memories status` prints; on the provider local, also set "
+        return refuse(MEMORIES_INVALID, name, "that deployment provides no environment variables for clients",
+                      "connect to the addresses that `memories status` prints; with `provider: local`, also set "
                       "network.join",
                       error);
     json_each_member(variables, variable, value) {
         if (value && json_get(all, variable))
-            return error_with_hint(error, MEMORIES_INVALID,
-                                   "use only one of the two deployments, and pass the variables that `memories env` "
-                                   "prints for the other deployment as secrets",
-                                   "can't use %s: an earlier entry of `uses` also sets %s", name, variable);
+            return error_with_hint(
+                error, MEMORIES_INVALID,
+                "list only one of the two deployments in `uses`; for the other, run `memories env` and pass "
+                "the printed variables as secrets",
+                "can't use %s: an earlier entry of `uses` also sets %s", name, variable);
         if (value && json_set(all, variable, json_ref(value)))
             return error_no_memory(error);
     }
@@ -166,7 +167,7 @@ static int read_one(const struct reading *reading, json_object *entry, memories_
     if (!variables || add_variables(json_ensure_object(reading->used, "environment"), variables, name, error))
         return MEMORIES_FAILED;
     if (json_get(entry, "database") && !json_get(document, "account"))
-        return refuse(MEMORIES_INVALID, name, "it has no databases", "remove the key `database`", error);
+        return refuse(MEMORIES_INVALID, name, "that deployment has no databases", "remove the key `database`", error);
     const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, error);
     if (!authority)
         return MEMORIES_FAILED;

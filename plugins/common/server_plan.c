@@ -45,7 +45,8 @@ static int32_t check_token(struct memories_call *call, json_object *tokens, size
     const char *name = json_get_string(token, "name"), *sha256 = json_get_string(token, "sha256");
     const char *where = plugin_format(call, "config.server.gateway.tokens[%zu]", index);
     if (!name && !sha256)
-        return plugin_fail(call, MEMORIES_INVALID, where, "give the token a name, and memories generates its value",
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "give the token a `name`; memories then generates the token's value",
                            "expected the token's `name` or `sha256`, found neither");
     if (name && (!strcmp(name, SERVER_FIRST_TOKEN) || server_token_is_internal(name)))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another name",
@@ -97,7 +98,7 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
     *plan = (struct server_plan){ spec, "", .site_certificate = json_get_string(gateway, "certificate") };
     if (!has_replicas && json_get(json_get(spec->config, "server"), "replicas"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "remove the key",
-                           "replicas is supported only in a swarm; in this topology, each node runs one server");
+                           "`replicas` is supported only in a swarm; in this topology, each node runs one server");
     if (!has_first && !json_count(tokens))
         return plugin_fail(
             spec->call, MEMORIES_INVALID, "config.server.gateway.first_token",

@@ -130,21 +130,21 @@ static int take_records(struct tar_reader *reader, char *records, struct tar_mem
     for (char *at = records; at < end;) {
         at = read_record(at, end, &record);
         if (!at)
-            return refuse(reader, "it contains a damaged pax header");
+            return refuse(reader, "the archive contains a damaged pax header");
         if (record.key_bytes >= strlen(holes) && !memcmp(record.key, holes, strlen(holes)))
-            return refuse(reader, "it contains a sparse file, which is not supported");
+            return refuse(reader, "the archive contains a sparse file, which is not supported");
         bool is_name = is_key(&record, "path"), is_link = is_key(&record, "linkpath"),
              is_size = is_key(&record, "size");
         if (!is_name && !is_link && !is_size)
             continue;
         if (!record.value_bytes || memchr(record.value, '\0', record.value_bytes))
-            return refuse(reader, "it contains a damaged pax header");
+            return refuse(reader, "the archive contains a damaged pax header");
         if (is_name)
             member->name = record.value;
         else if (is_link)
             member->link = record.value;
         else if (!read_decimal(record.value, record.value_bytes, &member->bytes))
-            return refuse(reader, "it contains a size that is not a number");
+            return refuse(reader, "the archive contains an entry whose size is not a number");
     }
     return 0;
 }
@@ -176,9 +176,9 @@ static uint64_t padded(uint64_t bytes)
 static int begin_extended(struct tar_reader *reader, uint64_t bytes)
 {
     if (reader->extended_bytes)
-        return refuse(reader, "it contains two pax headers for one entry");
+        return refuse(reader, "the archive contains two pax headers for one entry");
     if (!bytes || bytes > EXTENDED_BYTES_MAX)
-        return refuse(reader, "it contains a pax header that is empty or too long");
+        return refuse(reader, "the archive contains a pax header that is empty or too long");
     if (!keep(reader, reader->block, TAR_BLOCK_BYTES))
         return refuse(reader, "out of memory");
     reader->extended_length = (size_t)bytes;
@@ -210,9 +210,9 @@ static int begin_member(struct tar_reader *reader, char kind, uint64_t bytes)
     }
     int failed = records ? take_records(reader, records, &member) : 0;
     if (!failed && !*member.name)
-        failed = refuse(reader, "it contains an entry without a name");
+        failed = refuse(reader, "the archive contains an entry without a name");
     if (!failed && kind != TAR_FILE && member.bytes)
-        failed = refuse(reader, "it contains an entry that has content but is not a regular file");
+        failed = refuse(reader, "the archive contains an entry that has content but is not a regular file");
     reader->left = padded(member.bytes);
     member.at = reader->at - TAR_BLOCK_BYTES - reader->extended_bytes;
     member.end = reader->at + reader->left;
@@ -232,25 +232,25 @@ static int take_header(struct tar_reader *reader)
     uint64_t bytes;
     if (!memcmp(block, empty, sizeof empty)) {
         if (reader->extended_bytes)
-            return refuse(reader, "it ends right after a pax header");
+            return refuse(reader, "the archive ends right after a pax header");
         reader->is_over = ++reader->empty_blocks == 2;
         return 0;
     }
     if (reader->empty_blocks)
-        return refuse(reader, "it contains data after an end-of-archive block");
+        return refuse(reader, "the archive contains data after an end-of-archive block");
     if (memcmp(block + 257,
                "ustar\0"
                "00",
                8) ||
         !memcmp(block + 508, "tar", 4) || !is_checked(block))
-        return refuse(reader, "it is not a tar archive, or is damaged");
+        return refuse(reader, "the data is not a tar archive, or is damaged");
     if (!read_octal(block + 124, 12, &bytes))
-        return refuse(reader, "it contains a size that is not a number");
+        return refuse(reader, "the archive contains an entry whose size is not a number");
     char kind = block[156];
     if (kind == 'x')
         return begin_extended(reader, bytes);
     if (kind < TAR_FILE || kind > TAR_PIPE)
-        return refuse(reader, "it contains an entry of an unknown type");
+        return refuse(reader, "the archive contains an entry of an unknown type");
     return begin_member(reader, kind, bytes);
 }
 

@@ -41,11 +41,12 @@ int32_t worker_check_for_nodes(struct spec *spec)
         json_object *model = json_at(models, i);
         const char *where = plugin_format(spec->call, "config.server.models[%zu]", i);
         if (json_get(model, "image"))
-            return plugin_fail(spec->call, MEMORIES_INVALID, where, "set program or package instead",
+            return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                               "set the model's key `program` or `package` instead of `image`",
                                "only a swarm can run a model from an image");
         if (json_get(model, "program") && json_get(model, "package"))
             return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove one of the two keys",
-                               "expected either program or package, found both");
+                               "expected either `program` or `package`, found both");
         bool has_program = json_get(model, "program") || json_get(model, "package") || is_on_this_machine(spec);
         if (json_get(model, "file") && !has_program)
             return plugin_fail(spec->call, MEMORIES_INVALID, where,

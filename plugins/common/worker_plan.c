@@ -85,7 +85,7 @@ static int32_t require_key(const struct entry *entry, const char *key, const cha
 
 static int32_t check_map(const struct entry *entry)
 {
-    int32_t code = require_one_of(entry, "path", "url", "set path for a local file, or url for a file on a server");
+    int32_t code = require_one_of(entry, "path", "url", "set `path` for a local file, or `url` for a file on a server");
     if (!code && json_get(entry->keys, "path"))
         code = REFUSE_KEYS(entry, "a source with a url", "allow_addresses", "authority", "refresh_s");
     return code ? code
@@ -99,7 +99,7 @@ static int32_t check_catalogue(const struct entry *entry)
                                  require_key(entry, "url", "give the address of the catalogue's STAC API"));
     if (code || json_get(entry->keys, "preset"))
         return code;
-    code = require_key(entry, "collection", "set the catalogue's collection, or a preset");
+    code = require_key(entry, "collection", "set `collection` to a collection of the STAC catalogue, or set `preset`");
     return code ? code : require_key(entry, "measures", "add a measure, such as {red: {formula: band, bands: [red]}}");
 }
 
@@ -113,7 +113,7 @@ static int32_t check_source(const struct entry *entry)
 
 static int32_t check_model(const struct entry *entry)
 {
-    int32_t code = require_one_of(entry, "url", "file", "set url for an endpoint, or file for a local GGUF file");
+    int32_t code = require_one_of(entry, "url", "file", "set `url` for an endpoint, or `file` for a local GGUF file");
     if (code)
         return code;
     if (json_get(entry->keys, "url"))

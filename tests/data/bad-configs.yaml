@@ -549,8 +549,8 @@ cases:
         services:
           - name: web
     expect:
-      - 'x.yaml:3: config.workload.services[0].command: expected command or image, found neither'
-      - '  add command or image'
+      - 'x.yaml:3: config.workload.services[0].command: expected `command` or `image`, found neither'
+      - '  add the key `command` or `image`'
   - name: 'missing: no nodes at all'
     topology: consensus
     text: |
@@ -712,8 +712,8 @@ cases:
         command: [a]
         services: [{name: b, command: [b]}]
     expect:
-      - 'x.yaml:1: config.workload: expected either command or services, found both'
-      - '  move the command into an entry of services'
+      - 'x.yaml:1: config.workload: expected either `command` or `services`, found both'
+      - '  move `command` into an entry of `services`'
   - name: 'file: a slip in a whole file'
     topology: standalone
     text: |

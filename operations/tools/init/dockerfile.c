@@ -100,7 +100,7 @@ static void read_mount(struct reader *reader, const char *mount)
     if (!strcmp(type, "secret") && mount_option(project, mount, "env"))
         add_once(reader, reader->result.novelties, "a secret's env=");
     if (!strcmp(type, "bind") && rules_match(project, mount_option(project, mount, "target") ?: "", "^[[:alnum:]_.]"))
-        add_once(reader, reader->result.novelties, "a mount with a relative target");
+        add_once(reader, reader->result.novelties, "a RUN --mount whose target is a relative path");
 }
 
 /* Moves *arguments behind the options. Returns whether --from is among them. */

@@ -41,7 +41,7 @@ void image_keep(struct project *project, const char *file, const char *path)
 static void add_procfile(struct project *project, const struct declared *declared)
 {
     if (rules_hold(project, "$started ~ Procfile|foreman|honcho|overmind|hivemind")) {
-        project_say(project, "Procfile", "the image starts its processes");
+        project_say(project, "Procfile", "the image itself starts the processes of the Procfile");
         return;
     }
 
@@ -56,9 +56,10 @@ static void add_procfile(struct project *project, const struct declared *declare
 
     const char *release = json_get_string(declared->processes, "release");
     if (release && rules_hold(project, "$runs_arguments") && project_set(project, NULL, "release", release))
-        project_say(project, "Procfile", "release runs before each new version starts");
+        project_say(project, "Procfile", "the release command runs before each new version starts");
     else if (release)
-        project_ask(project, "Procfile", "release is left out, since the image's ENTRYPOINT would not run it");
+        project_ask(project, "Procfile",
+                    "the release command is left out, since the image's ENTRYPOINT would not run it");
 }
 
 /* Whether `keep` has a directory of the same name. Only one of the two may be current, and init can't tell which. */

@@ -77,7 +77,8 @@ static json_object *of_compose(struct project *project, const char *directory, c
     AUTO_FREE char *text = compose_import(directory, file, error);
     json_object *answer = text ? project_keep(project, json_tokener_parse(text)) : NULL;
     project_say(project, file,
-                "the file's images run in a swarm; to deploy the code of this directory instead, write a Procfile");
+                "the Compose file's images run in a swarm; to deploy the code of this directory instead, "
+                "write a Procfile");
     json_each(json_get(answer, "notes"), note)
         project_say(project, file, "%s: %s; %s", json_get_string(note, "key"), json_get_string(note, "text"),
                     json_get_string(note, "hint"));

@@ -83,8 +83,8 @@ void guess_port(struct project *project, bool is_built)
 
     if (port && json_count(exposed) && !json_has_string(exposed, port))
         project_ask(project, compose->file,
-                    "this file gives the service web the port %s, but %s exposes %s; check which of the two files is "
-                    "current, also for the command and volumes",
+                    "this Compose file gives the service `web` the port %s, but %s exposes %s; check which of "
+                    "the two files has the current port, command and volumes",
                     port, dockerfile->file, syntax_join(project, exposed, ", ", SIZE_MAX));
 
     bool is_known = port || json_count(exposed) || json_get(dockerfile->environment, "PORT");

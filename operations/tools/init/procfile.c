@@ -15,7 +15,8 @@ static bool add_process(struct project *project, const char *name, const char *c
 {
     static const char *const for_people[] = { "console", "shell", "rake", NULL };
     if (text_is_listed(name, for_people)) {
-        project_say(project, PROCFILE, "%s is left out; `memories run` runs such commands", name);
+        project_say(project, PROCFILE, "the process %s is left out; to run such one-off commands, use `memories run`",
+                    name);
         return true;
     }
     AUTO_FREE char *escaped = specifiers_escape(command);
@@ -40,7 +41,7 @@ static void find_web(struct project *project)
     json_each_member(json_get(services, "web") ? NULL : services, name, command) {
         if (!rules_match(project, json_object_get_string(command), "\\$\\{?PORT\\b"))
             continue;
-        project_say(project, PROCFILE, "%s is named web, since it listens on $PORT", name);
+        project_say(project, PROCFILE, "the process %s is renamed to `web`, since it listens on $PORT", name);
         project->no_memory |= json_set(services, "web", json_ref(command)) != 0;
         json_object_object_del(services, name);
         return;

@@ -155,8 +155,10 @@ static const char *add_committed(struct project *project, const char *lines, con
         for (const char *ignored; (ignored = find_ignored(project, lines, file));) {
             const char *pattern = as_pattern(project, ignored);
             if (strlen(lines) > bytes_max || project->no_memory) {
-                project_ask(project, IGNORE_FILE, "this file excludes %s and other committed files; remove their lines",
-                            as_pattern(project, file));
+                project_ask(
+                    project, IGNORE_FILE,
+                    "this file excludes %s and other committed files; remove the lines that exclude those files",
+                    as_pattern(project, file));
                 return lines;
             }
 

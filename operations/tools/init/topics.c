@@ -12,8 +12,9 @@ static const struct {
                                      "feature; set the variables that apply in `environment`" },
     [TOPIC_DIRECTORY] = { "directory", "the application may write to these directories, which are read-only or lost at "
                                        "each update; add the directories that hold data to `keep`" },
-    [TOPIC_PLACE] = { "place", "these settings may define where data is stored; make sure that each points into a "
-                               "directory of `keep`" },
+    [TOPIC_PLACE] = { "place",
+                      "these settings may define where data is stored; make sure that each points into a directory "
+                      "that is listed in `keep`" },
     [TOPIC_DATABASE] = { "database", "these settings may not point to the database that is deployed; set the host, "
                                      "role, name and type in the settings that the application uses" },
     [TOPIC_SERVER] = { "server", "no server is deployed for these dependencies; if the application needs one, add "
@@ -31,10 +32,10 @@ static const struct {
                         "the application may need these files, which .memoriesignore excludes; create the required "
                         "files, and add a line !/FILE for each" },
     [TOPIC_FILE] = { "file", "the project expects these files, but they are not deployed; create the required files "
-                             "and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
-    [TOPIC_WRITTEN_KEY] = { "written key",
-                            "these keys and passwords have a value that anyone who reads the project knows; "
-                            "replace each value, in a variable with \"secret:NAME\"" },
+                             "and ship them; to mount one into an image, list \"%p/FILE:PATH\" in `volumes`" },
+    [TOPIC_WRITTEN_KEY] = { "written key", "these keys and passwords have a value that anyone who reads the project "
+                                           "knows; replace each "
+                                           "value (for an environment variable, write \"secret:NAME\")" },
     [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so they have a default or no value; setting one may "
                                    "enable a feature. \"secret:NAME\" generates a random value, so for a value that "
                                    "a third party issues, also deploy with --secret NAME=FILE" },
@@ -44,7 +45,7 @@ static const struct {
                                  "replace default passwords, and restrict open access" },
     [TOPIC_ADDRESS] = { "address", "the names of these settings suggest that they hold the site's public address; "
                                    "check what each is for before you set it" },
-    [TOPIC_START] = { "start", "the command of the service web is a guess, and the project's own files start the "
+    [TOPIC_START] = { "start", "the command of the service `web` is a guess, and the project's own files start the "
                                "application differently; if the application needs those arguments or steps, correct "
                                "`services`" },
     [TOPIC_TIMER] = { "timer", "the project expects cron to call these commands or URLs, but nothing is scheduled; "
@@ -54,11 +55,13 @@ static const struct {
                         "init found nothing that runs these commands of the project; add the required "
                         "commands to `services`, `release` or `jobs`, or run them once with `memories run`" },
     [TOPIC_PORT] = { "port", "these ports are closed; if the site listens on one of them, set it as `port`; to open "
-                             "another port, give the service web `publish: [\"OUTER:PORT\"]`" },
+                             "another port, add `publish: [\"OUTER:PORT\"]` to the service `web`" },
     [TOPIC_FOREIGN_KEY] = { "foreign key",
                             "these keys are not set, and may belong to third-party services; uncomment the "
                             "keys that the application needs, and deploy with --secret NAME=FILE" },
-    [TOPIC_TAKEN] = { "taken", "these settings have the project's own values; make sure that they suit your site" },
+    [TOPIC_TAKEN] = { "taken",
+                      "these settings are taken unchanged from the project's files; make sure that they suit your "
+                      "site" },
     [TOPIC_OPTION] = { "option", "the project's instructions mention these variables, which are not set; set the "
                                  "variables that you use" },
     [TOPIC_FEATURE] = { "feature", "init guesses that these variables are optional, and does not set them" },

@@ -520,7 +520,9 @@ static void ask_for_database_password(struct project *project)
     }
     if (secret)
         project_ask(project, json_get_string(project->variables, "compose_file"),
-                    "no variable contains the database's new password; give the application \"secret:%s\"", secret);
+                    "no variable contains the database's new password; set the application's password variable "
+                    "to \"secret:%s\"",
+                    secret);
 }
 
 static bool is_required(json_object *entry)

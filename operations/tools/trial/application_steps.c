@@ -33,7 +33,7 @@ int trial_visit(struct trial *trial, char **text, memories_error **error)
     if (trial->rows != expected)
         return error_set(error, MEMORIES_FAILED, "the number of rows in the database is %" PRId64 ", not %" PRId64,
                          trial->rows, expected);
-    return trial_saw(text, error, "a request by HTTPS has written row %" PRId64 "%s", expected,
+    return trial_saw(text, error, "an HTTPS request to the application has written row %" PRId64 "%s", expected,
                      expected > 1 ? ", and counted the earlier ones" : "");
 }
 

@@ -44,7 +44,8 @@ int client_open(struct client *client, const struct trial *trial, memories_error
     const char *url = json_get_string(variables, "MEMORIES_SERVER_URL");
     const char *token = json_get_string(variables, "MEMORIES_SERVER_TOKEN");
     if (!url || !token || !client->authority)
-        return error_set(error, MEMORIES_FAILED, "the deployment has no Memories Server that a client could query");
+        return error_set(error, MEMORIES_FAILED,
+                         "the deployment has no Memories Server to which the trial could send requests");
     client->url = strdup(url);
     client->authorization = text_format("Authorization: Bearer %s", token);
     return client->url && client->authorization ? 0 : error_no_memory(error);
@@ -140,7 +141,7 @@ char *client_read_page(const struct trial *trial, const char *path, memories_err
         return NULL;
     json_object *site = json_at(json_get_array(record_result(record), "dns_records"), 0);
     if (!site || !client.authority) {
-        error_set(error, MEMORIES_FAILED, "the deployment has no site that a client could request");
+        error_set(error, MEMORIES_FAILED, "the deployment has no site to which the trial could send requests");
         return NULL;
     }
     AUTO_FREE char *url = text_format(SCHEME DEFAULT_CERTIFICATE_NAME "%s", path);

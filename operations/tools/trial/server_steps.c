@@ -30,7 +30,7 @@ int trial_find_note(struct trial *trial, char **text, memories_error **error)
         if (client_ask_server(&client, "POST", "/v1/search", "{\"query\": \"hail\"}", &found, error))
             return MEMORIES_FAILED;
         if (json_find(json_get_array(found, "memories"), "id", NOTE_ID))
-            return trial_saw(text, error, "a search at the clients' address finds the note");
+            return trial_saw(text, error, "a search through the server's client address finds the note");
     } while (trial_pause(trial, deadline_ms));
     return error_set(error, MEMORIES_FAILED, "a search does not find the note that was stored");
 }
@@ -171,7 +171,8 @@ int trial_restart_network(struct trial *trial, char **text, memories_error **err
     /* Nodes that are not machines may share the systemd of their host. */
     if (!json_get_bool(trial->described, "networkd", false))
         return error_set(error, MEMORIES_UNSUPPORTED,
-                         "the provider does not declare that its nodes run their own networkd");
+                         "this step restarts systemd-networkd, but the provider does not declare that each node runs "
+                         "its own networkd");
     AUTO_CLIENT struct client client = { 0 };
     AUTO_JSON json_object *status = trial_ask_status(trial, error);
     json_object *members = json_get_array(status, "members");

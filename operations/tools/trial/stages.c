@@ -26,7 +26,7 @@ const struct trial_step trial_short_steps[] = {
     { "stop", "stopping the node", trial_stop, TRIAL_USES, TRIAL_MAIN },
     { "start", "starting the node again", trial_start, TRIAL_USES, TRIAL_MAIN },
     { "change", "changing the node's workload", trial_change, TRIAL_USES, TRIAL_MAIN },
-    { "recover", "recovering the deployment with an empty store", trial_recover, TRIAL_USES, TRIAL_MAIN },
+    { "recover", "recovering the deployment without its stored state", trial_recover, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
@@ -42,7 +42,7 @@ static const struct trial_step server_steps[] = {
     { "kept", "searching for the note again", trial_find_note, TRIAL_USES_DATA, TRIAL_MAIN },
     { "status", "querying the status", trial_status, TRIAL_USES, TRIAL_MAIN },
     { "backup", "creating a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
-    { "recover", "recovering the deployment with an empty store", trial_recover, TRIAL_USES, TRIAL_MAIN },
+    { "recover", "recovering the deployment without its stored state", trial_recover, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
@@ -79,7 +79,7 @@ static const struct trial_step application_steps[] = {
     FIRST_STEPS("an application with its build and database"),
     { "row", "writing a row", trial_visit, TRIAL_USES, TRIAL_MAIN },
     { "backup", "creating a backup", trial_back_up, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "run", "counting the rows by a command on the node", trial_run, TRIAL_USES_DATA, TRIAL_MAIN },
+    { "run", "counting the database rows with a command on the node", trial_run, TRIAL_USES_DATA, TRIAL_MAIN },
     { "grow", "giving the node a larger disk", trial_grow, TRIAL_USES, TRIAL_MAIN },
     { "grown", "counting the rows on the larger disk", trial_visit, TRIAL_USES_DATA, TRIAL_MAIN },
     { "replace", "replacing the node's machine", trial_replace, TRIAL_USES, TRIAL_MAIN },

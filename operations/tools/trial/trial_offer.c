@@ -36,7 +36,7 @@ static int check_given(const memories_config *config, memories_error **error)
         return 0;
     error_set(error, MEMORIES_INVALID, "a trial deploys one node that runs memories-server");
     error_where(error, "%s", is_other ? "topology" : "config.workload");
-    error_hint(error, "remove this key: only the provider, the location and the machine can be chosen");
+    error_hint(error, "remove this key: for a trial, you can choose only the provider, the location and the machine");
     return MEMORIES_INVALID;
 }
 

@@ -150,7 +150,9 @@ static int await_marks(struct trial *trial, size_t *marked, memories_error **err
             return 0;
         if (clock_monotonic_ms() - began_ms >= patience_ms || trial_is_cancelled(trial))
             return error_set(error, MEMORIES_FAILED, "%s: %s",
-                             json_count(recorded) ? "not found exactly once by the deployment's tags" : "still there",
+                             json_count(recorded)
+                                 ? "a search by the deployment's tags did not find each resource exactly once"
+                                 : "still there",
                              differences);
         clock_wait(LOOK_MS, &context->cancel);
     }
@@ -179,7 +181,8 @@ static int check_node(struct trial *trial, memories_deployment *deployment, cons
     const char *instance = memories_deployment_instance_id(deployment);
     int failed = deployment ? 0 : MEMORIES_FAILED;
     if (!failed && instance && trial->instance && strcmp(instance, trial->instance) != 0)
-        failed = error_set(error, MEMORIES_FAILED, "the node was replaced: its instance is %s, and was %s", instance,
+        failed = error_set(error, MEMORIES_FAILED,
+                           "the node was replaced unexpectedly: its instance is now %s instead of %s", instance,
                            trial->instance);
     memories_deployment_free(deployment);
     return failed ? failed : trial_saw(text, error, "%s", done);
@@ -233,8 +236,8 @@ int trial_stop(struct trial *trial, char **text, memories_error **error)
 
 int trial_start(struct trial *trial, char **text, memories_error **error)
 {
-    return check_node(trial, memories_start(trial->context, trial->id, 0, error), "the same node works again", text,
-                      error);
+    return check_node(trial, memories_start(trial->context, trial->id, 0, error),
+                      "the node works again, and was not replaced", text, error);
 }
 
 int trial_change(struct trial *trial, char **text, memories_error **error)
@@ -245,7 +248,7 @@ int trial_change(struct trial *trial, char **text, memories_error **error)
         json_set_new(trial->config->config, "update", json_parse("{\"watch_s\": 0}", "a trial's update", NULL)))
         return error_no_memory(error);
     return check_node(trial, memories_update(trial->context, trial->id, trial->config, 0, error),
-                      "the same node runs the new workload", text, error);
+                      "the node runs the new workload, and was not replaced", text, error);
 }
 
 int trial_reconfigure(struct trial *trial, char **text, memories_error **error)
@@ -256,7 +259,7 @@ int trial_reconfigure(struct trial *trial, char **text, memories_error **error)
     trial->config = trial->changed;
     trial->changed = former;
     return check_node(trial, memories_update(trial->context, trial->id, trial->config, 0, error),
-                      "the same node has the new settings", text, error);
+                      "the node has the new settings, and was not replaced", text, error);
 }
 
 static char *temporary_directory(memories_error **error)
@@ -343,7 +346,7 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
                          "the recovered deployment differs from the deployed one: an update would %s %s",
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "operation"),
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "key"));
-    return trial_saw(text, error, "the deployment was recovered with an empty store, and is unchanged");
+    return trial_saw(text, error, "the deployment was recovered without its stored state, and is unchanged");
 }
 
 int trial_recover(struct trial *trial, char **text, memories_error **error)

@@ -83,14 +83,14 @@ static int32_t foresee(const struct postgresql_node *node, int version, int want
                            " MiB of data, and %" PRId64 " MiB free",
                            node->name, size_mib, free_mib);
     const char *text =
-        is_measured ? plugin_format(call,
-                                    "PostgreSQL %d -> %d: writes pause for about %" PRId64 " s, while %" PRId64
-                                    " MiB are copied",
-                                    version, wanted, seconds * copies, size_mib)
-                    : plugin_format(call,
-                                    "PostgreSQL -> %d: writes pause while the data of an older version is copied; no "
-                                    "node reports the size of the data",
-                                    wanted);
+        is_measured
+            ? plugin_format(
+                  call, "PostgreSQL %d -> %d: writes pause for about %" PRId64 " s, while %" PRId64 " MiB are copied",
+                  version, wanted, seconds * copies, size_mib)
+            : plugin_format(call,
+                            "PostgreSQL -> %d: writes pause while the data of an older version is copied; the duration "
+                            "is unknown, because no node reports the size of the data",
+                            wanted);
     return tell(answer, "postgres.version", text) ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
@@ -123,8 +123,8 @@ int32_t postgresql_check_undo(const struct postgresql_node *node, int version)
 
     if (tried > previous && !version && json_get(json_get(node->request, "wanted"), "postgres"))
         plugin_log(node->call, MEMORIES_LOG_WARNING,
-                   "the data may already have been upgraded; if SHOW server_version confirms that, set "
-                   "postgres.version: %" PRId64,
+                   "the data may already have been upgraded; if the SQL command SHOW server_version confirms "
+                   "that, set postgres.version: %" PRId64,
                    tried);
 
     bool is_upgraded = tried > previous && version == tried;
@@ -135,8 +135,11 @@ int32_t postgresql_check_undo(const struct postgresql_node *node, int version)
 
 static int32_t add_unchecked(const struct postgresql_node *node, const char *problem, json_object *status)
 {
-    const char *message = plugin_format(
-        node->call, "could not check for such databases, or for the requirements of a restore: %s", problem);
+    const char *message =
+        plugin_format(node->call,
+                      "could not check for databases that allow no connections, or for the requirements of a "
+                      "restore: %s",
+                      problem);
     json_object *entry = json_add_new_object(json_ensure_array(status, "excluded_data"));
     int failed = json_set_string(entry, "name", "databases that allow no connections");
     failed |= json_set_string(entry, "node", node->name);

@@ -82,26 +82,29 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
     if (!language && !command && !json_get_object(asked, "tools"))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
                            "add `language`, `command` or both to the build, or add `dockerfile`",
-                           "expected language or command, found neither");
+                           "expected `language` or `command`, found neither");
     if (build_dockerfile(workload) && (json_get(asked, "language") || command || json_get(asked, "tools") ||
                                        json_get(asked, "inputs") || json_get(workload, "static")))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "remove these keys, and do their work in the Dockerfile",
-                           "dockerfile can't be combined with language, tools, command, inputs or workload.static");
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
+                           "remove these keys, and put the equivalent build steps in the Dockerfile",
+                           "`dockerfile` can't be combined with `language`, `tools`, `command`, `inputs` or "
+                           "`workload.static`");
     if (json_get(asked, "target") && !build_dockerfile(workload))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".target",
                            "add `dockerfile` to the build, or remove `target`",
-                           "target names a Dockerfile stage, but the build has no dockerfile");
+                           "`target` names a Dockerfile stage, but the build has no `dockerfile`");
     if (json_get(asked, "output") && !command)
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output",
                            "add `command` to the build, or remove `output`",
-                           "output is set, but the build has no command that creates it");
+                           "`output` is set, but the build has no `command` that creates the output");
     json_each_member(asked, key, value) {
         if (strcmp(key, "secrets") && has_secret(value))
-            return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
-                               "list the secret in build.secrets, which is available only while dependencies are "
-                               "installed",
-                               "a build can't use secrets here, because the build runs the code of all its "
-                               "dependencies");
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, KEY,
+                "list the secret in build.secrets, which is available only while dependencies are "
+                "installed",
+                "a build can't use secrets outside build.secrets, because the build runs the code of all its "
+                "dependencies");
     }
     int32_t code = check_path(spec, build_dockerfile(workload), 1, KEY "." DOCKERFILE);
     return code ? code : command_check(spec, command, KEY ".command");
@@ -202,7 +205,7 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
     for (size_t i = 0; !has_files && i < ARRAY_COUNT(keys); i++)
         if (json_get(workload, keys[i]))
             return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
-                               "add workload.directory, as in directory: .", "there is no directory to %s",
+                               "add workload.directory, for example `directory: .`", "there is no directory to %s",
                                i ? keys[i] : "serve");
     if (!has_files)
         return MEMORIES_OK;

@@ -63,7 +63,7 @@ static int32_t read_item(const struct reader *reader, const struct field *field,
             return code;
         if (step_word && !to)
             return REFUSE(reader, plugin_format(reader->call, "write %s-%d/%s", from, field->most, step_word),
-                          "the step in \"%s/%s\" needs a range or a star before it", from, step_word);
+                          "the step in \"%s/%s\" needs a range or * before the slash", from, step_word);
     }
     if (field == &fields[WEEKDAY] && first && !last) /* fri-sun */
         last = field->most;
@@ -141,8 +141,7 @@ int32_t cron_read(struct memories_call *call, const char *text, const char *wher
         return REFUSE(&reader,
                       strcmp(text, "@reboot")
                           ? "write @hourly, @daily, @weekly, @monthly, @yearly, or five fields"
-                          : "to run a command once whenever the node starts, use a service with restart: "
-                            "never",
+                          : "to run a command once whenever the node starts, use a service with `restart: never`",
                       "\"%s\" is not a valid job schedule", text);
     char *words[FIELD_COUNT], *rest = NULL;
     size_t count = 0;

@@ -39,12 +39,12 @@ int32_t command_check(struct spec *spec, json_object *value, const char *where)
 {
     const char *line = text_of(value);
     if (line && *line == '[' && !strstr(line, " ] ")) /* --set takes for a text what is not YAML */
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "put words such as \"%p/server\" in quotes",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "in a list, put items such as \"%p/server\" in quotes",
                            "expected a list or a shell command line, found a string that begins like a list");
     for (const char *at = line ? strchr(line, '%') : NULL; at && at[1]; at = strchr(at + 2, '%'))
         if (!strncmp(at, "%{secret", strlen("%{secret")))
             return plugin_fail(spec->call, MEMORIES_INVALID, where,
-                               "put the secret into a variable of `environment`, and write \"$NAME\" here",
+                               "put the secret into a variable of `environment`, and write \"$NAME\" in the command",
                                "a command written as one string can't contain a secret, because the shell would "
                                "interpret the value as code");
     return MEMORIES_OK;
@@ -159,8 +159,8 @@ static int32_t expand_program(struct spec *spec, json_object *workload, json_obj
 {
     json_object *container = json_get(program, CONTAINER);
     if (!json_get(program, "command"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add command or image",
-                           "expected command or image, found neither");
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add the key `command` or `image`",
+                           "expected `command` or `image`, found neither");
 
     bool is_short = is_in_map || json_get_string(program, "command") || container;
     bool has_ready_image = json_get(container, "image") || json_get(container, "archive");

@@ -59,10 +59,10 @@ static int32_t check_keys(struct spec *spec, json_object *holder, bool has_image
     if (json_get(holder, "image") && json_get(holder, "image_archive"))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "image"),
                            "remove the key `image`; the archive must contain a single image",
-                           "expected either image or image_archive, found both");
+                           "expected either `image` or `image_archive`, found both");
     if (!has_image && first_key(holder))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, first_key(holder)),
-                           "remove the key, or add image or build: dockerfile",
+                           "remove the key, or add `image` or `build: dockerfile`",
                            "this key applies only to a program that runs from an image, but no image is configured");
 
     json_each_string(json_get(holder, "volumes"), volume) {
@@ -80,7 +80,7 @@ static int32_t check_workload(struct spec *spec, json_object *workload)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
                            "to run an image in addition to `build` or `static`, set the image on an entry of "
                            "workload.services",
-                           "the workload's image can't be combined with build or static");
+                           "the workload's `image` can't be combined with `build` or `static`");
     return check_keys(spec, workload, images_has_own(workload));
 }
 
@@ -180,7 +180,7 @@ static int32_t publish(struct spec *spec, json_object *workload, json_object *pr
                                "expected ports from 1 to 65535, found \"%s\"", text);
         if (has_port(taken, port))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                               "choose another port; the first port of workload.ports belongs to the service web",
+                               "choose another port; the first port of workload.ports belongs to the service `web`",
                                "port %ld of the node is already mapped to a container", port);
 
         spec->failed |= add_published(container, rest, port, target) || json_add(taken, json_object_new_int64(port));
@@ -202,10 +202,11 @@ static int32_t take_web_port(struct spec *spec, json_object *workload, json_obje
     }
 
     if (container && json_get(program, "port"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "port"),
-                           "rename the service to web, or use the key `publish`; other containers can reach all "
-                           "ports of this service without these changes",
-                           "only the service web accepts this key");
+        return plugin_fail(
+            spec->call, MEMORIES_INVALID, workload_key(spec, program, "port"),
+            "to expose the port, rename the service to `web`, or use the key `publish`; other containers "
+            "can already reach all ports of this service",
+            "only the service `web` accepts this key");
     return MEMORIES_OK;
 }
 

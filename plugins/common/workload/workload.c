@@ -68,12 +68,12 @@ static int32_t check_programs(struct spec *spec, json_object *workload)
     json_object *services = json_get_array(workload, "services");
     bool has_command = json_get(workload, "command");
     if (has_command && services)
-        return plugin_fail(call, MEMORIES_INVALID, "config.workload", "move the command into an entry of services",
-                           "expected either command or services, found both");
+        return plugin_fail(call, MEMORIES_INVALID, "config.workload", "move `command` into an entry of `services`",
+                           "expected either `command` or `services`, found both");
     if (!has_command && !services)
         return plugin_fail(call, MEMORIES_INVALID, "config.workload",
-                           "add command, or remove config.workload to run memories-server",
-                           "expected command or services, found neither");
+                           "add the key `command`, or remove config.workload to run memories-server",
+                           "expected `command` or `services`, found neither");
     AUTO_JSON json_object *names = json_object_new_object();
     for (size_t i = 0; i < json_count(services); i++) {
         const char *name = json_get_string(json_at(services, i), "name");
@@ -104,7 +104,7 @@ int32_t workload_read_health_host(struct spec *spec, json_object *workload, cons
     if (!typed)
         return MEMORIES_OK;
     if (!json_get(health, "path"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add path to the health check, or remove host",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add `path` to the health check, or remove `host`",
                            "a health check without a path only opens a connection, and sends no Host header");
     if (gateway_can_send_host(typed) && (strpbrk(typed, ":_") || !typed[strspn(typed, "0123456789.")]))
         return MEMORIES_OK;

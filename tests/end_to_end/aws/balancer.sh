@@ -152,7 +152,8 @@ refused 'load_balancer: true, public_ip: false' "$nodes" "a public load balancer
 refused 'load_balancer: true' "$public" "add subnet_ids of that VPC"
 refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets balancer/subnet/us-west-2a)]" "nodes may be placed in us-west-2b"
 refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets subnet/)]" "two of the subnets are in us-west-2a"
-refused 'load_balancer: true, cidr: 10.0.0.0/27' 'zone: us-west-2a' "the network has no free /28 for the load balancer"
+refused 'load_balancer: true, cidr: 10.0.0.0/27' 'zone: us-west-2a' \
+    "the network has no free /28 block for the load balancer"
 
 swarm guest 1 'load_balancer: {ports: [80, {port: 81, to: 80}]}, public_ip: false' \
     "$nodes, $public, security_group_ids: [$(aws_ask 'state["securityGroup"][0]["id"]')]"

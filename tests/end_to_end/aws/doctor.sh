@@ -47,7 +47,7 @@ contains "$out" "failed: config.profile: there is no profile \"nobody\""
 (
     unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_REGION AWS_DEFAULT_REGION
     expect 1 memories doctor aws
-    contains "$out" "warning: region: no default is set"
+    contains "$out" "warning: region: no default region is set"
     contains "$out" "failed: AWS credentials: no AWS credentials were found"
     contains "$out" "aws configure"
     expect 1 memories doctor aws --json

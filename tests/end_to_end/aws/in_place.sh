@@ -79,7 +79,7 @@ aws_is 'sorted(one["id"] for one in state["role"])' "['admin', 'memories-jobs', 
 update 0 iam_instance_profile=arn:aws:iam::123456789012:instance-profile/memories-jobs
 aws_is "$changes" "['ReplaceIamInstanceProfileAssociation']"
 update 1 iam_instance_profile=admin
-contains "$err" "needs iam:PassRole for its role"
+contains "$err" "need iam:PassRole for the profile's role"
 update 3 iam_instance_profile=memories-wbe
 contains "$err" "must name an instance profile of this account"
 profile_is "('memories-jobs', '2')"

@@ -30,7 +30,8 @@ open("earlier.backup", "wb").write(line[:-64] + hashlib.sha256(rest).hexdigest()
 END
 expect 0 memories deploy consensus.yaml --from earlier.backup --name early \
     --set 'server.gateway.tokens=[{name: ann, right: write, space: "*"}]'
-contains "$err" "ann keeps its value, but gets the access right write in all spaces; it had the access right write in the space ann"
+contains "$err" "ann keeps its value, but gets the access right write in all spaces \
+instead of the access right write in the space ann"
 equal "$(cat "$MEMORIES_STATE_DIR"/secrets/consensus-*/tokens/ann)" "$of_ann"
 expect 0 memories delete early
 expect 0 memories delete small

@@ -68,7 +68,7 @@ echo "files without a place, and a lack of disk space, are found while the old o
 curl -sSf --noproxy '*' -m 20 -d first "$url/"
 expect 0 memories migrate shop swarm.yaml --set workload.keep=null --dry-run
 contains "$out" "Leaves Behind: the files in %d and the kept paths (1)"
-contains "$out" "this list lacks uploads"
+contains "$out" '`keep` does not list uploads'
 memories exec shop -- truncate -s 8T sparse
 expect 1 memories migrate shop swarm.yaml
 contains "$err" "does not have enough disk space for a temporary copy of the data; nothing was stopped"

@@ -25,7 +25,7 @@ nothing_left
 
 expect 0 memories doctor local --trial --yes --set isolation=process
 contains "$out" "deploy: the deployment works, although 2 responses were dropped on purpose"
-contains "$out" "recover: the deployment was recovered with an empty store"
+contains "$out" "recover: the deployment was recovered without its stored state"
 contains "$out" "left: no resource with the deployment's tags remains"
 contains "$err" "memories-trial-local.json"
 python3 -c 'import json; assert json.load(open("memories-trial-local.json"))["well"]'
@@ -39,7 +39,7 @@ if command -v haproxy >/dev/null; then
     expect 0 memories doctor local --trial --yes --stage server --stage private --set isolation=process
     contains "$err" "The trial costs nothing."
     contains "$out" "update: none of "
-    contains "$out" "kept: a search at the clients' address finds the note"
+    contains "$out" "kept: a search through the server's client address finds the note"
     contains "$out" "backup: the backup has "
     contains "$out" "Stage private: not tried"
     nothing_left

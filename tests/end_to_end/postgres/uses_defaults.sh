@@ -54,4 +54,4 @@ expect 1 memories delete db
 contains "$err" 'defaults: "1.0"'
 expect 0 memories update db --set 'defaults="1.0"'
 expect 0 memories delete db
-contains "$err" "uses db, and loses its data"
+contains "$err" "uses db, and loses the data that it stores there"

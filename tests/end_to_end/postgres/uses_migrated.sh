@@ -27,7 +27,7 @@ expect 0 memories deploy one.yaml
 sql_of shop 'CREATE TABLE orders AS SELECT 1'
 
 expect 1 memories migrate shop swarm.yaml --set uses=null
-contains "$err" "the use of db, whose data stays there"
+contains "$err" "the use of db, whose data stays in that deployment"
 expect 0 memories migrate shop swarm.yaml --set 'uses=[{name: db, database: shpo}]' --dry-run
 contains "$out" "Leaves Behind: the database shop of db, since the application would get shpo"
 expect 0 memories backup shop shop.backup

@@ -13,11 +13,11 @@ refused() {
 }
 refused cobol python
 refused '{dockerfile: ../Dockerfile}' "expected a path below"
-refused '{dockerfile: Dockerfile, command: make}' "dockerfile can't be combined with"
+refused '{dockerfile: Dockerfile, command: make}' "\`dockerfile\` can't be combined with"
 refused '{language: node, tools: {perl: "5"}}' perl
 refused '{language: python, tools: {python: 3.10}}' python
-refused '{}' "expected language or command"
-refused '{language: node, output: x}' "output is set, but the build has no command that creates it"
+refused '{}' 'expected `language` or `command`'
+refused '{language: node, output: x}' '`output` is set, but the build has no `command` that creates the output'
 refused '{command: make, output: ./}' "expected a path below"
 refused '{command: make, inputs: [a, a/../../b]}' "expected a path below"
 refused '{command: make, environment: {A: "secret:a"}}' secret

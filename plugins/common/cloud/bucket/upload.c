@@ -26,8 +26,8 @@
 
 static int32_t fail_to_read(const struct bucket_call *bucket, const struct bucket_operation *operation, int number)
 {
-    return plugin_fail_errno(bucket->call, number, operation->file, NULL, "can't read the file to upload as %s",
-                             operation->key);
+    return plugin_fail_errno(bucket->call, number, operation->file, NULL,
+                             "can't read the local file for the upload of the object %s", operation->key);
 }
 
 int32_t bucket_measure_file(const struct bucket_call *bucket, struct bucket_operation *operation)

@@ -48,7 +48,7 @@ int32_t setting_fail_file(struct memories_call *call, int number, const char *wh
 {
     if (number == EILSEQ)
         return plugin_fail(call, MEMORIES_INVALID, path.text,
-                           "if this is UTF-16 without a byte order mark, save it as UTF-8",
+                           "if the file is UTF-16 without a byte order mark, save it as UTF-8",
                            "can't read %s %s: the file contains NUL characters", what, path.text);
     if (path.source && !path_may_be_shown(path.text))
         return refuse_path(call, MEMORIES_FAILED, path.source);
@@ -94,7 +94,7 @@ int32_t setting_read_ini(struct memories_call *call, const char *tool, const cha
     if (!line)
         return plugin_no_memory(call);
     return plugin_fail(call, MEMORIES_INVALID, path, plugin_format(call, "set values with: %s", set),
-                       "line %zu of %s is neither a section nor name = value", line, path);
+                       "line %zu of %s is neither a section header nor of the form name = value", line, path);
 }
 
 const char *doctor_add_region(struct doctor *doctor, json_object *config, struct setting otherwise, const char *hint)
@@ -104,7 +104,8 @@ const char *doctor_add_region(struct doctor *doctor, json_object *config, struct
     if (region.text)
         doctor_add(doctor, "region", "ok", plugin_format(doctor->call, "%s, of %s", region.text, region.source), NULL);
     else
-        doctor_add(doctor, "region", "warning", "no default is set, so each configuration must specify a region", hint);
+        doctor_add(doctor, "region", "warning", "no default region is set, so each configuration must specify a region",
+                   hint);
     return region.text;
 }
 

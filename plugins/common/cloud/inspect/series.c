@@ -21,8 +21,9 @@ int32_t series_begin(struct series *series, struct memories_call *call, json_obj
     if (!series->sums)
         return plugin_no_memory(call);
     if (series->period_s <= 0 || series->end_ms < series->start_ms)
-        return plugin_fail(call, MEMORIES_INVALID, "period", NULL,
-                           "the query needs a period above 0, and an end that is not before its start");
+        return plugin_fail(
+            call, MEMORIES_INVALID, "period", NULL,
+            "the metrics query needs a period above 0, and an end time that is not before its start time");
     return MEMORIES_OK;
 }
 

@@ -98,7 +98,8 @@ static int32_t check_disk(struct preparation *preparation, const char *where, js
                          preparation->cloud->name, type->name);
     if (!counts_speed(types, asked) && (json_get_int(asked, "iops", 0) || json_get_int(asked, "throughput", 0)))
         preparation_note(preparation, where,
-                         "iops and throughput are ignored: the performance of a disk of type %s depends on its size",
+                         "`iops` and `throughput` are ignored: the performance of a disk of type %s depends on its "
+                         "size",
                          type->name);
     if (boots && !type->boots)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,

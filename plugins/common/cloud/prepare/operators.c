@@ -69,11 +69,10 @@ static int32_t ask_address(struct preparation *preparation, const char *url)
 {
     struct url_place place = url_read(url);
     if (!place.length || (!place.is_https && !url_is_loopback(url)))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, ADDRESS_VARIABLE,
-                           "use the form https://host/path, or set an empty value to disable the lookup",
-                           "\"%s\" is not a valid https URL for the service that reports this machine's public "
-                           "address",
-                           url);
+        return plugin_fail(
+            preparation->call, MEMORIES_INVALID, ADDRESS_VARIABLE,
+            "use the form https://host/path, or set an empty value to disable the lookup",
+            "\"%s\" is not a valid https URL for the service that reports this computer's public address", url);
     struct memories_http_request *request = plugin_allocate(preparation->call, sizeof *request);
     const char *target = plugin_format(preparation->call, "%.*s:%u", (int)place.length, place.host, place.port);
     if (!request || !target)

@@ -212,7 +212,7 @@ static void note_foreign_type(struct preparation *preparation, const struct dema
     for (size_t i = 0; terms->foreign_keys[i]; i++)
         if (json_get_string(machine, terms->foreign_keys[i]))
             preparation_note(preparation, preparation_where(preparation, demand),
-                             "%s %s is ignored: on %s, set %s or hardware instead", terms->foreign_keys[i],
+                             "%s %s is ignored: on %s, set %s or `hardware` instead", terms->foreign_keys[i],
                              json_get_string(machine, terms->foreign_keys[i]), preparation->cloud->name,
                              terms->type_key);
 }

@@ -224,7 +224,7 @@ void doctor_add_quota(struct doctor *doctor, const struct quota_room *room, cons
     if (!room->name) {
         doctor_add(doctor, "quota", "warning",
                    plugin_format(call, "no quota is known for the default node type in %s", region),
-                   "`memories plan` checks a configuration against the region");
+                   "to check whether a configuration fits the region's quotas, run `memories plan`");
         return;
     }
     const char *text =

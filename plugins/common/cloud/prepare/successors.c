@@ -110,7 +110,8 @@ static int32_t check_disk(struct preparation *preparation, json_object *question
     if (disk->deployment && disk->key && !is_own)
         return plugin_fail(call, MEMORIES_CONFLICT, where,
                            "create a copy of the disk from a snapshot, and adopt the copy",
-                           "the disk %s is the resource %s of the deployment %s", given, disk->key, disk->deployment);
+                           "the disk %s is already in use as the resource %s of the deployment %s", given, disk->key,
+                           disk->deployment);
 
     const char *attached = json_get_string_or(json_get(question, "machine"), "data_disk", "");
     if (disk->is_attached && strcasecmp(attached, disk->id) != 0)

@@ -84,7 +84,7 @@ static int32_t place_where_wanted(struct placing *placing)
             continue;
         }
         const char *where = preparation_where(preparation, demand),
-                   *hint = "choose another zone, or remove the key zone";
+                   *hint = "choose another zone, or remove the key `zone`";
         return !preparation->terms->is_regional && json_get(preparation->cloud->config, existing)
                    ? plugin_fail(preparation->call, MEMORIES_INVALID, where, hint,
                                  "no subnet in config.%s is in the zone %s", existing, demand->zone)

@@ -37,8 +37,8 @@ bool credentials_take(struct memories_call *call, json_object *document, const s
 
 static int32_t half_a_pair(struct memories_call *call, const char *where, const char *there, const char *missing)
 {
-    return plugin_fail(call, MEMORIES_DENIED, where, "set both values, or neither", "%s is set without %s", there,
-                       missing);
+    return plugin_fail(call, MEMORIES_DENIED, where, "set both credential values, or neither", "%s is set without %s",
+                       there, missing);
 }
 
 static int32_t from_environment(const struct credential_search *search, struct credentials *found)
@@ -184,8 +184,8 @@ static int32_t find_source_profiles(struct credential_search *search, const char
         next = credential_setting(search, "source_profile");
         if (!next == !other)
             return wrong_profile(search, search->profile,
-                                 "set exactly one of the two; the chosen setting provides the credentials that "
-                                 "assume the role",
+                                 "set exactly one of source_profile and credential_source; that setting provides the "
+                                 "credentials that assume the role",
                                  next ? "has both source_profile and credential_source"
                                       : "has role_arn and neither source_profile nor credential_source");
         if (other)
@@ -213,8 +213,9 @@ static int32_t from_assumed_role(const struct credential_search *search, struct 
     at.from_program = true;
     code = role_is_last ? from_named_source(&at, named, &source) : from_profile(&at, &source);
     if (!code && !source.identity.access_key_id)
-        code = wrong_profile(&at, at.profile, "give the profile keys, SSO, a web identity or credential_process",
-                             "is a source_profile and has no credentials");
+        code = wrong_profile(&at, at.profile,
+                             "add access keys, SSO settings, a web identity or credential_process to the profile",
+                             "is used as a source_profile, but has no credentials");
     for (size_t roles = count - !role_is_last; !code && roles; roles--) {
         at.profile = chain[roles - 1];
         *found = (struct credentials){ 0 };

@@ -60,7 +60,7 @@ static int32_t authorization(struct memories_call *call, const char **header)
         return MEMORIES_OK;
     if (strpbrk(token, "\r\n"))
         return plugin_fail(call, MEMORIES_DENIED, file.text ? file.text : "AWS_CONTAINER_AUTHORIZATION_TOKEN", NULL,
-                           "the container's token has more than one line");
+                           "the authorization token for the container credentials has more than one line");
     *header = plugin_format(call, "Authorization: %s", token);
     return *header ? MEMORIES_OK : plugin_no_memory(call);
 }

@@ -86,7 +86,7 @@ static int32_t read_sections(struct memories_call *call, const char *path, json_
     if (!line)
         return plugin_no_memory(call);
     return plugin_fail(call, MEMORIES_INVALID, path, "correct the file: [profile NAME], then lines of key = value",
-                       "line %zu of %s is neither a section nor key = value", line, path);
+                       "line %zu of %s is neither a section header nor of the form key = value", line, path);
 }
 
 static int32_t load_config(struct settings *settings, struct memories_call *call)

@@ -55,7 +55,8 @@ static int32_t find_region(struct discovery *discovery)
     if (discovery->region)
         return aws_check_region(discovery->call, discovery->region);
     return plugin_fail(discovery->call, MEMORIES_INVALID, "region",
-                       "give --region us-west-2 or another, or set AWS_REGION", "no AWS region is set to search in");
+                       "specify a region, for example with --region us-west-2, or set AWS_REGION",
+                       "no AWS region is set to search in");
 }
 
 /* ---- What is marked ---- */

@@ -40,7 +40,7 @@ static const char *check_region(struct doctor *doctor, const struct settings *se
                          : text_of_variable("AWS_DEFAULT_REGION") ? "AWS_DEFAULT_REGION"
                                                                   : "the profile";
     return doctor_add_region(doctor, config, (struct setting){ settings_region(settings), source },
-                             "add `region: us-west-2` or another to the configuration, or set AWS_REGION");
+                             "add a region to the configuration, such as `region: us-west-2`, or set AWS_REGION");
 }
 
 static int32_t check_endpoints(struct doctor *doctor, const struct settings *settings, const char *region)

@@ -98,5 +98,5 @@ static int add_all(struct cloud *cloud, struct memories_call *call, json_object 
 int32_t aws_estimate(void *instance, struct memories_call *call, const char *request)
 {
     return calls_estimate(instance, call, request, add_all,
-                          "one more call for each additional poll while a resource is not ready");
+                          "one more API call for each additional poll while a resource is not ready");
 }

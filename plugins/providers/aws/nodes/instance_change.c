@@ -93,7 +93,7 @@ static int32_t confirm(struct objects *objects, const struct object *object, con
         FIRST_FAILURE(note_told(objects, object, fingerprint), set_fingerprint(objects, object, fingerprint, &reply));
     if (!code && reply.error.code)
         plugin_log(objects->call, MEMORIES_LOG_WARNING,
-                   "%s: the tag " TAG_RUNS " can't be set, so the next update of this node restarts it: %s",
+                   "%s: the tag " TAG_RUNS " can't be set, so the next update will restart this node: %s",
                    object->operation->key, reply.error.message);
     return code;
 }

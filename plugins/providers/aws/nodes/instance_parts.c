@@ -138,12 +138,13 @@ void instance_explain_profile(json_object *inputs, struct memories_error_detail 
     bool is_unknown = error->cause && (strstr(error->cause, "Invalid IAM Instance Profile") ||
                                        strstr(error->cause, "has no associated IAM Roles"));
     if (json_get(inputs, "for_archive") && (is_unknown || error->code == MEMORIES_DENIED)) {
-        error->hint = "backup.archive.role must name an instance profile of this account, and needs iam:PassRole for "
-                      "its role";
+        error->hint = "backup.archive.role must name an instance profile of this account, and your credentials "
+                      "need iam:PassRole for the profile's role";
     } else if (is_users && is_unknown) {
         error->hint = "iam_instance_profile must name an instance profile of this account that has a role";
     } else if (is_users && error->code == MEMORIES_DENIED) {
-        error->hint = "iam_instance_profile needs iam:PassRole for its role, besides docs/providers/aws-policy.json";
+        error->hint = "to use iam_instance_profile, your credentials need iam:PassRole for the profile's role, in "
+                      "addition to docs/providers/aws-policy.json";
     } else if (is_unknown) { /* EC2 hears of a new profile, and then of its role, up to two minutes later */
         error->code = MEMORIES_TRANSIENT;
         error->retry_after_ms = PROFILE_POLL_MS;
@@ -286,7 +287,7 @@ static int compare_groups(json_object *instance, json_object *wanted, json_objec
 
     AUTO_FREE char *present = json_join(json_get_array(instance, "groupSet"), "groupId", ", ", SIZE_MAX);
     json_object *entry =
-        present ? difference_add(names, "security_groups", "its security groups are %s", present) : NULL;
+        present ? difference_add(names, "security_groups", "the instance's security groups are %s", present) : NULL;
     return json_set_bool(entry, "opens_port", has_more);
 }
 

@@ -158,7 +158,7 @@ static void take_monitoring(struct objects *objects, bool on, struct object *con
         plugin_log(objects->call, MEMORIES_LOG_WARNING, "%s: %s",
                    on ? "alerts with a duration below five minutes will lack data, because detailed monitoring can't "
                         "be enabled"
-                      : "AWS continues to bill detailed monitoring, because it can't be disabled",
+                      : "AWS continues to bill detailed monitoring, because the request to disable it was denied",
                    error->message);
     for (size_t i = 0; error->code && error->code != MEMORIES_DENIED && i < count; i++)
         object_fail(objects, chosen[i], error);

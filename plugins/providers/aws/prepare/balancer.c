@@ -65,7 +65,8 @@ static int32_t choose_own(struct preparation *preparation, json_object *chosen)
         if (!find_block(subnets, network, &block))
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr",
                                "give the network a larger CIDR block, or give its subnets smaller blocks",
-                               "the network has no free /%d for the load balancer in %s", AWS_BLOCK_BITS_MOST, zone);
+                               "the network has no free /%d block for the load balancer in %s", AWS_BLOCK_BITS_MOST,
+                               zone);
         add_own(preparation, chosen, zone, block);
     }
     return MEMORIES_OK;
@@ -108,7 +109,7 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
             preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
             "keep the load balancer's current subnet, or remove network.load_balancer and add it again, which "
             "changes the load balancer's address",
-            "the load balancer is in %s, and can't move to another subnet of %s", before, zone);
+            "the load balancer is in %s, and can't move to another subnet of the zone %s", before, zone);
     preparation->failed |= json_add_object(chosen, JSON_TEXT("id", id), JSON_TEXT("zone", zone),
                                            JSON_TEXT("cidr", json_get_string(seen, "cidrBlock")));
     return MEMORIES_OK;

@@ -223,11 +223,12 @@ static int32_t check_data_disk(struct preparation *preparation, const struct dem
 {
     json_object *storage = json_get_object(demand->hardware, "storage"), *volumes = json_get_array(image, "volumes");
     if ((demand->has_data_disk || json_get(storage, "data_volume")) && json_find(volumes, "device", USER_DATA_DEVICE))
-        return plugin_fail(
-            preparation->call, MEMORIES_INVALID, "config.image",
-            "build the image without that disk, or remove data_volume and set hardware.storage.keep_data to false",
-            "the image %s includes a disk at " USER_DATA_DEVICE ", which is the device for the data volume of %s",
-            id_of(image), demand->name);
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
+                           "build the image without that disk, or remove `data_volume` and set "
+                           "hardware.storage.keep_data to false",
+                           "the image %s includes a disk at " USER_DATA_DEVICE
+                           ", which is the device for the data volume of %s",
+                           id_of(image), demand->name);
     return MEMORIES_OK;
 }
 

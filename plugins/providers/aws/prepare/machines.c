@@ -97,7 +97,7 @@ int32_t machines_fail_question(struct preparation *preparation, enum aws_questio
     struct memories_error_detail error = list->error;
     error.where = where;
     if (list->code && !strcmp(list->code, "InvalidInstanceType"))
-        error.hint = "choose another instance_type, or set hardware instead";
+        error.hint = "choose another instance_type, or set `hardware` instead";
     return plugin_host->fail(preparation->call, &error);
 }
 

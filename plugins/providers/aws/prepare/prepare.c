@@ -56,7 +56,7 @@ static const struct preparation_terms terms = {
     .block_bits_most = AWS_BLOCK_BITS_MOST,
     .hosts_kept_first = AWS_HOSTS_KEPT_FIRST,
     .hosts_kept_last = AWS_HOSTS_KEPT_LAST,
-    .region_hint = "add `region: us-west-2` or another to the configuration, or set AWS_REGION",
+    .region_hint = "add a region to the configuration, such as `region: us-west-2`, or set AWS_REGION",
     .region_missing = "set the region in the configuration, in AWS_REGION or in the AWS profile",
     .disks = &aws_disks,
     .image_key = "id",
@@ -188,12 +188,13 @@ static int32_t check_existing(struct preparation *preparation)
     if (json_get_array(config, "security_group_ids") && !json_get_array(config, "subnet_ids"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
                            "add subnet_ids of that VPC",
-                           "existing security groups belong to an existing VPC, but the nodes would be placed in a "
-                           "new VPC");
+                           "security_group_ids names groups of an existing VPC, but without subnet_ids the nodes would "
+                           "be placed in a new VPC");
     if (json_get_array(config, "load_balancer_subnet_ids") && !json_get_array(config, "subnet_ids"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.load_balancer_subnet_ids",
-                           "add subnet_ids of that VPC, or remove this key",
-                           "existing subnets belong to an existing VPC, but the nodes would be placed in a new VPC");
+                           "add subnet_ids of that VPC, or remove load_balancer_subnet_ids",
+                           "the load balancer's subnets belong to an existing VPC, but without subnet_ids the nodes "
+                           "would be placed in a new VPC");
     return MEMORIES_OK;
 }
 

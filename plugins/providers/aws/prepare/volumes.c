@@ -50,12 +50,12 @@ static int32_t check_speed(struct preparation *preparation, const char *where, j
     int64_t throughput = json_get_int(made, "throughput", 0);
     int64_t most = size * type->iops_per_gb > type->iops_least ? size * type->iops_per_gb : type->iops_least;
     if (type->iops_most && iops > most)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           plugin_format(preparation->call, "set at most %lld iops, or a size of %lld GB",
-                                         (long long)most,
-                                         (long long)((iops + type->iops_per_gb - 1) / type->iops_per_gb)),
-                           "a disk of type %s and %lld GB has at most %lld iops, not %lld", type->name, (long long)size,
-                           (long long)most, (long long)iops);
+        return plugin_fail(
+            preparation->call, MEMORIES_INVALID, where,
+            plugin_format(preparation->call, "set at most %lld iops, or increase the disk's size to %lld GB",
+                          (long long)most, (long long)((iops + type->iops_per_gb - 1) / type->iops_per_gb)),
+            "a disk of type %s and %lld GB has at most %lld iops, not %lld", type->name, (long long)size,
+            (long long)most, (long long)iops);
     if (throughput > iops / IOPS_PER_THROUGHPUT)
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, where,

@@ -313,15 +313,18 @@ static const char *hint_of(struct memories_call *call, const struct azure_failur
     if (!option)
         return NULL;
     if (says(complaint, "Change in disk property of VM of size"))
-        return "with this vm_size, disks can be changed only while the machine is deallocated: memories stop, then "
-               "update, then start";
+        return "with this vm_size, disks can be changed only while the machine is deallocated: run "
+               "`memories stop`, then `memories update`, then `memories start`";
     switch (kind) {
     case REASON_SERVICE_OFF:
         return hint_of_registration(call, complaint, option);
     case REASON_FEATURE:
         return plugin_format(call, "list the enabled features with: az feature list%s --output table", option);
     case REASON_LOCKED:
-        return plugin_format(call, "ask the owner of the resource lock, or remove the lock: az lock list%s", option);
+        return plugin_format(call,
+                             "ask the owner of the resource lock, or remove the lock; to find the lock, run: az lock "
+                             "list%s",
+                             option);
     case REASON_MFA:
         return azure_mfa_hint(call, place->audience, place->challenge);
     case REASON_POLICY:

@@ -78,7 +78,8 @@ static int32_t use_registered(struct memories_call *call, const struct azure_set
                : plugin_fail(call, MEMORIES_INVALID, source,
                              "choose AzureCloud, AzureUSGovernment or AzureChinaCloud, or register the cloud with: "
                              "az cloud register",
-                             "\"%s\" is not a cloud with a Resource Manager and a login endpoint", name);
+                             "\"%s\" is not a known Azure cloud with a Resource Manager endpoint and a login endpoint",
+                             name);
 }
 
 static int32_t choose(struct memories_call *call, const struct azure_settings *settings, struct azure_cloud *cloud)

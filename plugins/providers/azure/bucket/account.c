@@ -94,7 +94,7 @@ static int32_t settle_signature(struct memories_call *call, struct storage_accou
     if (strstr(account->signature, "sig=") && !strpbrk(account->signature, "?#\" \t\r\n"))
         return MEMORIES_OK;
     return plugin_fail(call, MEMORIES_DENIED, NULL,
-                       "set AZURE_STORAGE_SAS_TOKEN to the part of its URL after the \"?\"",
+                       "set AZURE_STORAGE_SAS_TOKEN to the part of the shared access signature's URL after the \"?\"",
                        "the shared access signature can't be parsed");
 }
 

@@ -64,8 +64,8 @@ static const char *hint_for(const struct bucket_request *request)
         return "create the container: az storage container create --account-name ACCOUNT --name CONTAINER "
                "--auth-mode login";
     if (text_equals(request->reason, "AuthorizationPermissionMismatch"))
-        return "assign the role Storage Blob Data Contributor, which even an Owner lacks; a shared access signature "
-               "needs the permissions rcwdl";
+        return "assign the role Storage Blob Data Contributor (the role Owner is not enough); if you use a "
+               "shared access signature, it needs the permissions rcwdl";
     if (request->response.status == 401 || request->response.status == 403)
         return "check that the key, the shared access signature or the login is valid for this storage account, and "
                "that the account's firewall allows this machine";

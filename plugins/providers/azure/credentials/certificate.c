@@ -79,11 +79,11 @@ static int32_t read_identity(struct memories_call *call, struct setting file, co
     ERR_clear_error();
     if (identity->key && identity->certificate && EVP_PKEY_base_id(identity->key) == EVP_PKEY_RSA)
         return MEMORIES_OK;
-    return plugin_fail(
-        call, MEMORIES_DENIED, path,
-        "the file must contain both the certificate and its key, as PEM or PKCS #12; put a password into "
-        "AZURE_CLIENT_CERTIFICATE_PASSWORD",
-        "there is no certificate with its RSA key in %s%s%s", path, reason ? ": " : "", reason ? reason : "");
+    return plugin_fail(call, MEMORIES_DENIED, path,
+                       "the file must contain both the certificate and its key, as PEM or PKCS #12; if the file has "
+                       "a password, set AZURE_CLIENT_CERTIFICATE_PASSWORD",
+                       "there is no certificate with its RSA key in %s%s%s", path, reason ? ": " : "",
+                       reason ? reason : "");
 }
 
 /* ---- Assertions ---- */

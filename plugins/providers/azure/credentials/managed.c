@@ -113,7 +113,7 @@ static int32_t answer_arc(struct memories_call *call, const char *url, const str
     if (problem || strlen(key) > ARC_KEY_BYTES_MAX)
         return plugin_fail(call, MEMORIES_DENIED, path, "add your account to the group himds, and log in again",
                            "the key of Azure Arc's agent can't be read: %s",
-                           problem ? strerror(problem) : "it is too long");
+                           problem ? strerror(problem) : "the key is too long");
     const char *const headers[] = { "Metadata: true", plugin_format(call, "Authorization: Basic %s", key), NULL };
     explicit_bzero(key, strlen(key));
     return headers[1] ? url_fetch(call, "GET", url, headers, NULL, TIMEOUT_MS, response) : plugin_no_memory(call);

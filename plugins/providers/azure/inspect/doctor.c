@@ -11,7 +11,7 @@
 static const char *check_region(struct doctor *doctor, const struct azure_settings *settings, json_object *config)
 {
     return doctor_add_region(doctor, config, azure_settings_location(settings),
-                             "add `region: westeurope` or another to the configuration, or run: az config set "
+                             "add a region to the configuration, such as `region: westeurope`, or run: az config set "
                              "defaults.location=westeurope");
 }
 

@@ -120,10 +120,10 @@ static int compare_ports(const struct object *object, json_object *seen, json_ob
     }
 
     AUTO_FREE char *rules = buffer_take(&text);
-    json_object *entry = rules
-                             ? difference_add(names, "ports", "its rules were changed: it forwards%s and nothing else",
-                                              *rules ? rules : " no port")
-                             : NULL;
+    json_object *entry =
+        rules ? difference_add(names, "ports", "the load balancer's rules were changed: it forwards%s and nothing else",
+                               *rules ? rules : " no port")
+              : NULL;
     return json_set_bool(entry, "opens_port", has_more);
 }
 

@@ -132,8 +132,8 @@ int machine_compare_disks(const struct object *object, const struct view *view, 
     AUTO_JSON json_object *speed = json_object_new_object();
     failed |= add_speed(&data, speed);
     if (json_first_entry(speed))
-        failed |=
-            !difference_add(names, input, "the iops or throughput of its data disk differ from the configuration");
+        failed |= !difference_add(names, input,
+                                  "the iops or throughput of the node's data disk differ from the configuration");
     return failed;
 }
 
@@ -220,7 +220,8 @@ static void take_conversion(struct objects *objects, struct object *object, cons
     const struct memories_error_detail wait = { .size = sizeof wait,
                                                 .code = MEMORIES_TRANSIENT,
                                                 .retry_after_ms = reply->poll_after_ms ? reply->poll_after_ms : POLL_MS,
-                                                .message = "its data disk is being converted" };
+                                                .message =
+                                                    "the node's data disk is being converted to another disk type" };
     object_fail(objects, object, reply->error.code ? &reply->error : &wait);
 }
 

@@ -38,7 +38,7 @@ static int32_t check_rename(struct preparation *preparation)
         if (preparation->demands[i].earlier && !preparation->demands[i].has_address)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.firewall_name",
                                "keep the security group's current name, or create a new deployment",
-                               "in an existing subnet, the node %s can't get a security group with another name",
+                               "the node %s is in an existing subnet, so its security group can't be renamed",
                                preparation->demands[i].name);
     return MEMORIES_OK;
 }

@@ -68,8 +68,8 @@ static const struct preparation_terms terms = {
     .disks = &azure_disks,
     .is_regional = true,
     .image_key = "reference",
-    .region_hint =
-        "add `region: westus2` or another to the configuration, or run: az config set defaults.location=westus2",
+    .region_hint = "add a region to the configuration, such as `region: westus2`, or run: az config set "
+                   "defaults.location=westus2",
     .region_missing = "set the region in the configuration or in the defaults of az",
     .successors = &azure_successors,
     .system_image = azure_system_image,
@@ -111,7 +111,7 @@ static int32_t judge_group(struct preparation *preparation, const struct questio
                            json_get_string(question->answer, "name"));
     if (owner)
         return plugin_fail(preparation->call, MEMORIES_CONFLICT, "config.network.resource_group",
-                           "choose another name, or remove the key",
+                           "choose another name for the resource group, or remove the key `resource_group`",
                            "the resource group %s belongs to the deployment %s, and will be deleted with that "
                            "deployment",
                            asked, owner);

@@ -87,7 +87,8 @@ static int32_t check_resize(struct preparation *preparation, const struct demand
     if (!controller)
         return MEMORIES_OK;
     return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                       "choose a vm_size of the node's current generation, or create a new deployment",
+                       "choose a vm_size of the same generation as the node's current size, or create a new "
+                       "deployment",
                        "the node's disks are attached through %s, which %s does not support", controller,
                        demand->chosen_type);
 }

@@ -317,8 +317,8 @@ static const char *hint_of(struct memories_call *call, const struct gcp_failure_
     case REASON_CREDENTIALS:
         return "check the credentials with: memories doctor gcp";
     case REASON_QUOTA_PROJECT:
-        return "set a quota project that you may use: GOOGLE_CLOUD_QUOTA_PROJECT, or gcloud auth application-default "
-               "set-quota-project PROJECT";
+        return "choose a quota project that you may use: set GOOGLE_CLOUD_QUOTA_PROJECT, or run: gcloud "
+               "auth application-default set-quota-project PROJECT";
     default:
         break;
     }

@@ -153,8 +153,9 @@ static void read_error(struct memories_call *call, struct bucket_request *reques
     else if (response->status == 404)
         request->error.hint = "create the bucket: gcloud storage buckets create gs://NAME";
     else if (response->status == 403 && strstr(response->body, "scope(s)"))
-        request->error.hint = "an instance may only read buckets by default: stop it, and run gcloud compute instances "
-                              "set-service-account NAME --scopes=cloud-platform";
+        request->error.hint =
+            "by default, an instance has read-only access to buckets: stop the instance, and run: gcloud "
+            "compute instances set-service-account NAME --scopes=cloud-platform";
     else if (response->status == 403 && strstr(response->body, "storage.objects."))
         request->error.hint =
             "grant the role roles/storage.objectUser on the bucket; to see which identity is in use, run: memories "

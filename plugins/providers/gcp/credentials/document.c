@@ -38,7 +38,8 @@ static int32_t check_universe(const struct credential_search *search, json_objec
     return plugin_fail(
         search->call, MEMORIES_DENIED, search->where,
         plugin_format(search->call, "if you trust the file: export GOOGLE_CLOUD_UNIVERSE_DOMAIN=%s", universe),
-        "the credentials in %s are for the universe %s, and %s is configured", search->where, universe, wanted);
+        "the credentials in %s are for the Google Cloud universe domain %s, but %s is configured", search->where,
+        universe, wanted);
 }
 
 typedef int32_t document_fn(const struct credential_search *search, json_object *document, struct access_token *found);

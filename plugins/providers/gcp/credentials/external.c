@@ -41,7 +41,8 @@ static int32_t exchange(const struct credential_search *search, json_object *doc
         .client = document,
         .form = buffer_text(&form),
         .where = search->where,
-        .hint = "the identity pool must accept this token: check its provider's issuer, audience and condition",
+        .hint = "the identity pool must accept the external token: check the issuer, audience and condition "
+                "of the pool's provider",
     };
     return failed ? plugin_no_memory(search->call) : oauth_exchange(search->call, &request, NULL, found);
 }

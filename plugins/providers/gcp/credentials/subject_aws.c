@@ -29,7 +29,8 @@ static int32_t ask(const struct credential_search *search, const char *method, c
         return code;
     if (response->status != 200)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where,
-                           "set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or run this on AWS",
+                           "set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or run the command on an AWS "
+                           "instance",
                            "%s returns no AWS instance metadata: %s", url,
                            response->status ? plugin_format(search->call, "HTTP status %d", response->status)
                                             : response->error);

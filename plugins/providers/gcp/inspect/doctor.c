@@ -20,10 +20,9 @@ static void check_configuration(struct doctor *doctor, const struct gcp_settings
 
 static const char *check_region(struct doctor *doctor, const struct gcp_settings *settings, json_object *config)
 {
-    return doctor_add_region(
-        doctor, config, gcp_settings_region(settings),
-        "add `region: us-west1` or another to the configuration, or run: gcloud config set compute/region "
-        "us-west1");
+    return doctor_add_region(doctor, config, gcp_settings_region(settings),
+                             "add a region to the configuration, such as `region: us-west1`, or run: gcloud config set "
+                             "compute/region us-west1");
 }
 
 static int32_t check_endpoints(struct doctor *doctor, const struct gcp_settings *settings)

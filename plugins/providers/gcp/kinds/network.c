@@ -139,7 +139,7 @@ static int compare_list(json_object *seen, const char *member, const struct obje
 
     AUTO_FREE char *text = firewall_describe(seen);
     json_object *entry =
-        text ? difference_add(names, input, "its %s list was changed: it allows %s", member, text) : NULL;
+        text ? difference_add(names, input, "the firewall's %s list was changed: it allows %s", member, text) : NULL;
     return json_set_bool(entry, "opens_port", has_more);
 }
 
@@ -150,13 +150,13 @@ static int firewall_compare(const struct object *object, json_object *seen, json
 
     json_object *targets = json_get_array(seen, "targetTags");
     if (json_count(targets) != 1 || !json_says(object->inputs, "tag", json_string_at(targets, 0)))
-        return difference_add(names, "allowed", "it applies to other instances") ? 0 : MEMORIES_NO_MEMORY;
+        return difference_add(names, "allowed", "the firewall applies to other instances") ? 0 : MEMORIES_NO_MEMORY;
 
     int failed = 0;
     if (json_get(seen, "sourceTags") || json_get(seen, "sourceServiceAccounts"))
-        failed =
-            json_set_bool(difference_add(names, NULL, "it allows traffic from instances by tag or service account"),
-                          "opens_port", true);
+        failed = json_set_bool(
+            difference_add(names, NULL, "the firewall allows traffic from instances by tag or service account"),
+            "opens_port", true);
     return failed | compare_list(seen, "sourceRanges", object, "sources", names) |
            compare_list(seen, "allowed", object, "allowed", names);
 }

@@ -370,10 +370,11 @@ static const struct {
     { "echo Welcome >&2; printf 'Permission denied \\033(publickey).\\r\\n' >&2; exit 255",
       "the login failed: Permission denied ?(publickey)." },
     { "exit 0", "the login failed: the connection was lost" },
-    { READY "head -c 9 >/dev/null; yes", "the login session printed output that did not come from the relay" },
+    { READY "head -c 9 >/dev/null; yes",
+      "the login session on the node printed unexpected output, which did not come from the tunnel's relay program" },
     /* data for a channel that it has not opened */
     { READY "head -c 9 >/dev/null; printf 'D\\0\\0\\0\\1\\0\\0\\0\\1x'; cat >/dev/null",
-      "the login session printed output that did not come from the relay" },
+      "the login session on the node printed unexpected output, which did not come from the tunnel's relay program" },
     { READY "head -c 9 >/dev/null", "the login session was disconnected" },
 };
 

@@ -203,7 +203,7 @@ static const struct {
     { "node_specs: [{id: x}, {id: y}, {id: z}], " DOMAIN(""), "has no server", "server: {}" },
     { CHECKED("host: 'https://a.example'"), "it contains a URL scheme", "write a.example" },
     { CHECKED("host: '*.a.example'"), "wildcard", "a host name" },
-    { "workload: {command: [a], ports: [80], health: {host: a}}", "sends no Host", "add path" },
+    { "workload: {command: [a], ports: [80], health: {host: a}}", "sends no Host", "add `path`" },
 };
 
 START_TEST(a_mistake_is_refused_with_its_remedy)

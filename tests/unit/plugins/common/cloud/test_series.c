@@ -75,7 +75,7 @@ START_TEST(no_time_is_refused)
     series_clear(&series);
     ck_assert_int_eq(series_begin(&series, call, backwards), MEMORIES_INVALID);
     ck_assert_str_eq(fake_call_error(call)->message,
-                     "the query needs a period above 0, and an end that is not before its start");
+                     "the metrics query needs a period above 0, and an end time that is not before its start time");
 }
 END_TEST
 

@@ -247,15 +247,15 @@ static const struct {
     const char *message, *hint;
 } bad_roles[] = {
     { "[profile dev]\nrole_arn = r\n", MEMORIES_DENIED, "has role_arn and neither source_profile nor credential_source",
-      "exactly one of the two" },
+      "exactly one of source_profile and credential_source" },
     { "[profile dev]\nrole_arn = r\nsource_profile = a\ncredential_source = Environment\n", MEMORIES_DENIED,
-      "has both source_profile and credential_source", "exactly one of the two" },
+      "has both source_profile and credential_source", "exactly one of source_profile and credential_source" },
     { "[profile dev]\nrole_arn = r\nsource_profile = gone\n", MEMORIES_DENIED,
       "sets source_profile = gone, but that profile does not exist", "add the profile" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nrole_arn = s\nsource_profile = dev\n",
       MEMORIES_DENIED, "is part of a source_profile cycle", "with credentials" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nregion = c\n", MEMORIES_DENIED,
-      "the profile b is a source_profile and has no credentials", "credential_process" },
+      "the profile b is used as a source_profile, but has no credentials", "credential_process" },
     { "[profile dev]\nrole_arn = r\ncredential_source = Elsewhere\n", MEMORIES_DENIED,
       "sets credential_source = Elsewhere, which is not a known source", "Ec2InstanceMetadata" },
     { "[profile dev]\nrole_arn = r\ncredential_source = EcsContainer\n", MEMORIES_DENIED,

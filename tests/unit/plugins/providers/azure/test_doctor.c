@@ -78,7 +78,7 @@ START_TEST(what_is_missing_is_named)
     cloud_script(steps, ARRAY_COUNT(steps));
     const char *report = examine(NULL, 0);
     cloud_script_done();
-    cloud_has(report, "region: warning: no default is set");
+    cloud_has(report, "region: warning: no default region is set");
     cloud_has(report, "subscription's state: failed: Tests is PastDue; ");
     cloud_has(report, "provider Microsoft.Compute: failed: not registered in the subscription; required for: "
                       "deployments; ");

@@ -42,7 +42,7 @@ static const struct {
       REASON_BUSY },
     { 409, ERROR("OperationNotAllowed", "the VM is being deallocated"), MEMORIES_CONFLICT, "deallocated", NULL, 0 },
     { 409, ERROR("OperationNotAllowed", "Change in disk property of VM of size 'Standard_D4_v3' is not supported."),
-      MEMORIES_CONFLICT, "Standard_D4_v3", "memories stop, then update, then start", 0 },
+      MEMORIES_CONFLICT, "Standard_D4_v3", "`memories stop`, then `memories update`, then `memories start`", 0 },
     /* Busy, locked */
     { 409, ERROR("AnotherOperationInProgress", "wait"), MEMORIES_TRANSIENT, "wait", NULL, REASON_BUSY },
     { 409, ERROR("ResourceGroupBeingDeleted", "wait"), MEMORIES_TRANSIENT, "wait", NULL, REASON_BUSY },

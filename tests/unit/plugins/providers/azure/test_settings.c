@@ -78,7 +78,7 @@ START_TEST(a_cloud_can_be_made_known_to_az)
     expect("sim", "https://login.example.org/adfs", "https://arm.example.org", "https://arm.example.org/x", NULL);
     setenv("AZURE_CLOUD_NAME", "other", 1);
     ck_assert_int_eq(find(), MEMORIES_INVALID);
-    ck_assert_ptr_nonnull(strstr(cloud_error()->message, "\"other\" is not a cloud"));
+    ck_assert_ptr_nonnull(strstr(cloud_error()->message, "\"other\" is not a known Azure cloud"));
 }
 END_TEST
 

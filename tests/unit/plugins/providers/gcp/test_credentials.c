@@ -520,8 +520,8 @@ static const struct {
     { "{\"type\": 1}", MEMORIES_DENIED, "have no type", NULL },
     { "{\"type\": \"gdch_service_account\"}", MEMORIES_UNSUPPORTED, "the type gdch_service_account", "gcloud auth" },
     { "{\"type\": \"authorized_user\"}", MEMORIES_DENIED, "have no client_id", NULL },
-    { USER(", \"universe_domain\": \"example.org\""), MEMORIES_DENIED, "are for the universe example.org",
-      "GOOGLE_CLOUD_UNIVERSE_DOMAIN=example.org" },
+    { USER(", \"universe_domain\": \"example.org\""), MEMORIES_DENIED,
+      "are for the Google Cloud universe domain example.org", "GOOGLE_CLOUD_UNIVERSE_DOMAIN=example.org" },
     { "{\"type\": \"service_account\", \"client_email\": \"a\", \"private_key\": \"x\"}", MEMORIES_DENIED,
       "the private_key in ", NULL },
     { "{\"type\": \"service_account\", \"client_email\": \"a\", \"private_key\": \"x\", \"token_uri\":"

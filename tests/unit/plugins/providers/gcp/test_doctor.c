@@ -91,7 +91,7 @@ START_TEST(what_is_missing_is_named)
     cloud_script(steps, ARRAY_COUNT(steps));
     const char *report = examine(NULL, 0);
     cloud_script_done();
-    cloud_has(report, "region: warning: no default is set");
+    cloud_has(report, "region: warning: no default region is set");
     cloud_has(report, "service compute: failed: disabled in the project p1; required for: deployments; ");
     cloud_has(report, "gcloud services enable compute.googleapis.com --project=p1\n");
     cloud_has(report, "service logging: warning: disabled in the project p1; required for: logs; ");
