@@ -43,7 +43,10 @@ static int refuse(const memories_context *context, const char *path, int reason,
 {
     if (reason == EAGAIN) {
         error_set(error, MEMORIES_BUSY, "another process already manages the deployments of %s", context->state_dir);
-        error_hint(error, "only one such process can run; to replace it, stop the process that has %s open", path);
+        error_hint(error,
+                   "only one process can manage these deployments; to replace the running process, stop it: it "
+                   "has the file %s open",
+                   path);
         return MEMORIES_BUSY;
     }
     error_set(error, MEMORIES_FAILED, "can't lock the state directory");

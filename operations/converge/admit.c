@@ -178,7 +178,8 @@ static int let_in(struct session *session, const struct admission_change *change
         return error_no_memory(error);
     if (!json_object_object_length(openings))
         return 0;
-    session_say(session, MEMORIES_EVENT_PHASE, "admit", "allowing access from the addresses that manage the nodes");
+    session_say(session, MEMORIES_EVENT_PHASE, "admit",
+                "allowing access to the nodes from the IP addresses of the computers that manage them");
     int failed = record(session, openings, change, error);
     const struct engine_exceptions exceptions = { .nodes = nodes };
     return failed ? failed : session_run_engine_except(session, wanted, false, &exceptions, error);

@@ -77,7 +77,7 @@ static int add_loss(const struct session *session, json_object *losses, const ch
 {
     if (json_find(losses, "node", node))
         return 0;
-    AUTO_FREE char *reason = text_format("no other node is known to have a copy of its data (%s)", name);
+    AUTO_FREE char *reason = text_format("no other node is known to have a copy of this node's data (%s)", name);
     AUTO_FREE char *rescue = text_format("check which data remains with `memories status %s`, and save the data with "
                                          "`memories backup %s FILE`",
                                          session->id, session->id);
@@ -131,8 +131,8 @@ static int give_up_lost(struct session *session, const char *name, json_object *
               json_get_string(survivor, "node"), session->id,
               lineage_kind_of(set, survivor) == COPY_OWN ? "still has" : "may still have", name);
     error_hint(error,
-               "save the data with `memories backup %s FILE`, and restore it with `memories restore %s FILE`; or "
-               "replace that node too: memories heal %s --node NODE",
+               "save the data with `memories backup %s FILE`, and restore it with `memories restore %s "
+               "FILE`; or also replace the node that has the data: memories heal %s --node NODE",
                session->id, session->id, session->id);
     return MEMORIES_CONFLICT;
 }
@@ -230,7 +230,7 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
             continue;
         failed = json_add_object(
             losses, JSON_TEXT("node", node),
-            JSON_TEXT("reason", "the topology does not report whether another node has a copy of its data"));
+            JSON_TEXT("reason", "the topology does not report whether another node has a copy of this node's data"));
     }
     return !failed ? 0 : resources ? error_no_memory(error) : MEMORIES_FAILED;
 }

@@ -144,11 +144,10 @@ int growth_finish(struct session *session, memories_error **error)
         if (atomic_load(&session->context->cancel))
             return error_move(error, STEAL(problem));
         AUTO_FREE char *reason = error_reason(problem);
-        session_printf(
-            session, MEMORIES_EVENT_WARNING, "grow",
-            "the file system of %s may not fill its larger disk yet: %s. It grows at the next boot: memories "
-            "restart %s --node %s",
-            node, reason ? reason : memories_error_message(problem), session->id, node);
+        session_printf(session, MEMORIES_EVENT_WARNING, "grow",
+                       "the file system of %s may not fill its larger disk yet: %s. The file system grows at the "
+                       "next boot; to reboot now, run: memories restart %s --node %s",
+                       node, reason ? reason : memories_error_message(problem), session->id, node);
     }
     return session_set_pending(session, PENDING_GROWING, NULL, error);
 }

@@ -147,9 +147,8 @@ static int refuse(const struct session *session, memories_error **error)
 {
     error_set(error, MEMORIES_CONFLICT, "the shared state of %s is older than the state that its nodes last received",
               session->id);
-    error_cause(error,
-                "the bucket was reverted, or lacks changes that are still in another machine's cache, so this change "
-                "could send previous secrets to the nodes");
+    error_cause(error, "the shared state's bucket was reverted, or lacks changes that are still in another "
+                       "computer's cache, so this change could send outdated secrets to the nodes");
     error_hint(error,
                "on the machine that last changed the deployment, run: memories state push --from-cache; or accept "
                "the older state with: memories update %s --allow-downgrade",
@@ -159,11 +158,10 @@ static int refuse(const struct session *session, memories_error **error)
 
 static void warn_of_older(struct session *session)
 {
-    session_printf(
-        session, MEMORIES_EVENT_WARNING, "state",
-        "the shared state of %s is older than the state that its nodes last received, so the nodes may get previous "
-        "secrets",
-        session->id);
+    session_printf(session, MEMORIES_EVENT_WARNING, "state",
+                   "the shared state of %s is older than the state that its nodes last received, so the nodes "
+                   "may get outdated secrets",
+                   session->id);
 }
 
 /* Only a receiver can still refuse the change later. */
@@ -171,8 +169,8 @@ static void warn_of_silence(struct session *session)
 {
     if (json_first_entry(record_secrets(session->record)) && !shipment_of(json_at(record_nodes(session->record), 0)))
         session_printf(session, MEMORIES_EVENT_WARNING, "state",
-                       "can't log in to any node of %s to confirm that the shared state is current; if the bucket "
-                       "was reverted, the nodes may get previous secrets",
+                       "can't log in to any node of %s to confirm that the shared state is current; if the state's "
+                       "bucket was reverted, the nodes may get outdated secrets",
                        session->id);
 }
 

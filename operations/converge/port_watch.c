@@ -137,9 +137,9 @@ static int give_up(const struct port_watch *watch, const struct session *session
         return MEMORIES_FAILED;
     }
     if (json_get(finding->socket, "in_container")) {
-        error_hint(error, "make the service listen on 0.0.0.0, set the service's key `port` to that port, and run "
-                          "the command again; if the service opens the port later during startup, set "
-                          "health.start_period_s");
+        error_hint(error, "make the service listen on 0.0.0.0, set the service's key `port` to the port that it "
+                          "listens on, and run the command again; if the service opens the port later during startup, "
+                          "set health.start_period_s");
         return MEMORIES_FAILED;
     }
     error_hint(
@@ -148,8 +148,10 @@ static int give_up(const struct port_watch *watch, const struct session *session
         "health.start_period_s",
         finding->fault == PORT_WRONG_ADDRESS
             ? json_says(finding->socket, "address", "0.0.0.0")
-                  ? "the node has an IPv6 address: make the service listen on :: or on %a"
-                  : "make the service listen on 0.0.0.0 or on %a, for example with its option --host 0.0.0.0"
+                  ? "the node has an IPv6 address: make the service listen on :: or on %a (the placeholder for "
+                    "the node's address)"
+                  : "make the service listen on 0.0.0.0 or on %a (the placeholder for the node's address), for "
+                    "example with its option --host 0.0.0.0"
             : "make the service listen on 0.0.0.0, on port $PORT if that variable is set, or else on the port of its "
               "health check");
     return MEMORIES_FAILED;

@@ -66,17 +66,19 @@ static int check_architecture(const struct check *check, const char *node, const
         return 0;
     if (!check->owner)
         return warn(check, node,
-                    text_format("its data disk moves from %s to %s without conversion; a database on the disk may "
-                                "need a dump and a restore",
+                    text_format("the node's data disk moves from the CPU architecture %s to %s without conversion; a "
+                                "database on the disk may need a dump and a restore",
                                 from, to),
                     error);
 
-    error_set(error, MEMORIES_UNSUPPORTED, "%s would get %s's data files from %s on an %s machine", node, check->owner,
-              from, to);
-    error_cause(error, "the data files depend on the CPU architecture, so an index could silently miss rows");
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "%s would get %s's data files from %s, but its new machine has the CPU architecture %s", node,
+              check->owner, from, to);
+    error_cause(error, "the data files depend on the CPU architecture, so on another architecture a database index "
+                       "could silently miss rows");
     error_hint(error,
-               "keep a machine type with %s; or run `memories backup %s FILE`, and deploy the new configuration with "
-               "--from FILE",
+               "keep a machine type with the architecture %s; or run `memories backup %s FILE`, and deploy "
+               "the new configuration with --from FILE",
                from, id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -90,9 +92,9 @@ static int refuse_system(const struct check *check, const char *node, const char
                 "differently",
                 check->owner);
     error_hint(error,
-               "revert the key `image`; or run `memories backup %s FILE`, and deploy the new configuration with "
-               "--from FILE; or, if the new image has that version, add --allow-data-loss and rebuild the indexes "
-               "afterwards",
+               "revert the key `image`; or run `memories backup %s FILE`, and deploy the new configuration "
+               "with --from FILE; or, if the new image has the same database version, add --allow-data-loss "
+               "and rebuild the indexes afterwards",
                id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -114,10 +116,12 @@ static int check_system(const struct check *check, const char *node, memories_er
     bool has_machine = machine && !resource_is_lost_or_broken(machine);
     if (!check->takes_risk && (has_machine || (from && to)))
         return refuse_system(check, node, move, error);
-    return warn(check, node,
-                text_format("%s's files move %s, which needs the same version of %s; rebuild the indexes afterwards",
-                            check->owner, move, check->owner),
-                error);
+    return warn(
+        check, node,
+        text_format("%s's files move %s; the new operating system must have the same version of %s, and you must "
+                    "rebuild the indexes afterwards",
+                    check->owner, move, check->owner),
+        error);
 }
 
 static int check_node(const struct check *check, const char *node, json_object *choice, memories_error **error)

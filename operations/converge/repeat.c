@@ -65,7 +65,7 @@ static int timed_out(struct session *session, const struct session_steps *steps,
     bool has_users = !left_out && may_need_root(session, steps);
     error_cause(error, "%s%s%s%s", message ? message : "the topology gave no reason", left_out ? "; " : "",
                 left_out ? left_out : "",
-                has_users ? " (its programs do not run as root: set user: root for a program that requires root)" : "");
+                has_users ? " (the programs do not run as root: set user: root for a program that requires root)" : "");
     AUTO_FREE char *logs = consoles_log_commands(session);
     error_deployment_hint(error, "check the status with: memories status %s; %s; continue with: memories resume %s",
                           session->id, logs ? logs : "memories logs", session->id);

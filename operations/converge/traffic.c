@@ -194,7 +194,8 @@ static int await_member(json_object **answer, void *user_data, memories_error **
     }
     bool is_cheap = !is_provided || json_get_bool(session->provider->description, "cheap_read", false);
     if (waited_ms(wait) < patience_ms)
-        return answer_with(answer, "no member is healthy yet", is_cheap ? POLL_MS : POLL_SLOWLY_MS, error);
+        return answer_with(answer, "no node passes the load balancer's health check yet",
+                           is_cheap ? POLL_MS : POLL_SLOWLY_MS, error);
     session_printf(session, MEMORIES_EVENT_WARNING, "balance",
                    "the load balancer has not found a healthy member within %lld s, so requests may fail; check the "
                    "status with: memories status %s",
@@ -377,9 +378,9 @@ static int give_up(struct session *session, const char *fault, json_object **ans
 {
     if (session->options.reason != FOR_ROLL_BACK && pending_get(session->record, PENDING_UNTRIED)) {
         error_set(error, MEMORIES_FAILED, "%s", fault);
-        error_hint(error, "make the program listen on that port and respond to the port's `check`; if the program "
-                          "only needs more time, raise network.load_balancer.hold_s; if the port is unused, remove "
-                          "it from network.load_balancer.ports");
+        error_hint(error, "make the program listen on that port and pass the port's health check (key `check`); if the "
+                          "program only needs more time, raise network.load_balancer.hold_s; if the port is unused, "
+                          "remove it from network.load_balancer.ports");
         error_from_converge(error, true);
         return MEMORIES_FAILED;
     }

@@ -247,7 +247,7 @@ static int refuse_never_done(struct watch *watch, json_object *answer, memories_
     if (message)
         error_cause(error, "%s", message);
     error_hint(error, "correct the program or its health check; if the program only needs more time, raise "
-                      "network.load_balancer.hold_s, and health.start_period_s if that is set");
+                      "network.load_balancer.hold_s (and also health.start_period_s, if you have set it)");
     return MEMORIES_FAILED;
 }
 

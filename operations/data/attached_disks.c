@@ -53,9 +53,13 @@ static int refuse_foreign(const struct session *session, json_object *machine, m
         return MEMORIES_CONFLICT;
     }
 
-    error_cause(error, "the recorded disk, %s, lacks the data that was written since the disks were swapped", given);
-    error_hint(error, ADOPTION_HINT "; to return to the recorded disk, specify its id instead", session->id, node,
-               foreign);
+    error_cause(error,
+                "the data disk that memories has recorded, %s, lacks the data that was written since another "
+                "disk was attached in its place",
+                given);
+    error_hint(error,
+               ADOPTION_HINT "; to return to the recorded disk, use the same command with the recorded disk's id",
+               session->id, node, foreign);
     return MEMORIES_CONFLICT;
 }
 

@@ -218,8 +218,8 @@ static json_object *record(struct session *session, json_object *observed)
 static int blame_members(json_object *status, json_object *set)
 {
     const char *damage = json_get_string(set, "damage");
-    AUTO_FREE char *why =
-        damage ? text_format("its data has %s", damage) : strdup("its data differs from the data of other members");
+    AUTO_FREE char *why = damage ? text_format("its data has %s", damage)
+                                 : strdup("this member's data differs from the data of other members");
     int failed = 0;
     json_each_string(json_get(set, "damaged"), node) {
         json_object *member = json_find(json_get_array(status, "members"), "name", node);

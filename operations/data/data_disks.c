@@ -84,8 +84,9 @@ int data_disks_note_plan(struct session *session, const struct plan *plan, memor
 static int note_kept_size(struct blueprint *blueprint, const char *node, int64_t present, int64_t wanted)
 {
     AUTO_FREE char *where = text_format("node %s", node);
-    AUTO_FREE char *text = text_format("its disk stays at %lld GB instead of %lld: a disk can't shrink",
-                                       (long long)present, (long long)wanted);
+    AUTO_FREE char *text =
+        text_format("the node's disk stays at %lld GB instead of the configured %lld GB: a disk can't shrink",
+                    (long long)present, (long long)wanted);
     json_object *note = where && text ? json_add_new_object(blueprint->notes) : NULL;
     return json_set_string(note, "where", where) | json_set_string(note, "text", text);
 }

@@ -42,7 +42,7 @@ static void add_lack(struct buffer *text, json_object *item)
     else if (json_get(unusable, "missing"))
         buffer_printf(text, "the last backup is no longer at %s", location);
     else if (unusable)
-        buffer_printf(text, "not confirmed to be in %s", location);
+        buffer_printf(text, "the last backup is not confirmed to be in %s", location);
     else
         buffer_add(text, "no backup is known");
 }
@@ -138,7 +138,7 @@ static void warn(struct session *session, json_object *items, json_object *nodes
     }
 
     if (count > ITEMS_NAMED)
-        session_printf(session, MEMORIES_EVENT_PHASE, "change", "this affects %zu more sets of data",
+        session_printf(session, MEMORIES_EVENT_PHASE, "change", "this change also affects %zu more sets of data",
                        count - ITEMS_NAMED);
 }
 

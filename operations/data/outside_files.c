@@ -82,7 +82,8 @@ int outside_files_search(struct session *session, json_object *resources, json_o
 
     AUTO_FREE char *output = run_script(session, resources, node, script, BACKUP_SEARCH_S);
     bool is_finished = output && !strstr(output, UNSEARCHED);
-    if (!is_finished && add_entry(status, node, "the search for them in the data directory did not finish", true))
+    if (!is_finished &&
+        add_entry(status, node, "the search for linked or mounted files in the data directory did not finish", true))
         return MEMORIES_NO_MEMORY;
     return outside_files_note(status, node, output);
 }

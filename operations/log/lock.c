@@ -43,8 +43,8 @@ int lock_test(struct place *place, struct place_limits limits, memories_error **
             return code;
     }
     error_set(error, MEMORIES_UNSUPPORTED,
-              "%s no longer honours conditional writes (\"create if absent\"), so nothing is "
-              "changed",
+              "%s no longer honours conditional writes (\"create if absent\"), so memories makes no "
+              "changes there",
               place_address(place));
     error_cause(error, "it has replaced " LAYOUT_LOCK_TEST ", and would let two commands overwrite each other's work");
     error_hint(error, "some storage services lose this feature when versioning is enabled; copy all objects to a "

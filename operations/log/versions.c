@@ -262,7 +262,8 @@ static int require_all_logs(struct team *team, const struct catalog *catalog, st
         char mark[TEAM_MARK_BYTES];
         if (!layout_mark_of(name, mark) || catalog_find_mark(catalog, mark) || strstr(catalog->dropped, mark))
             continue;
-        code = error_set(error, MEMORIES_CONFLICT, "%s has a deployment that this machine does not know: %.*s",
+        code = error_set(error, MEMORIES_CONFLICT,
+                         "the shared state at %s has a deployment that is unknown to this computer: %.*s",
                          place_address(team->place), (int)(strrchr(name, '/') - name), name);
         error_hint(error, "run the same command on the machine that last used the state; to abandon all such "
                           "deployments and delete their records, add --allow-data-loss");

@@ -19,7 +19,7 @@
 
 static int overtaken(const struct log *log, memories_error **error)
 {
-    return error_set(error, MEMORIES_CONFLICT, "somebody else has written to the log of %s in the shared state",
+    return error_set(error, MEMORIES_CONFLICT, "somebody else has written to the change log of %s in the shared state",
                      log->id);
 }
 
@@ -239,14 +239,15 @@ static int enter(struct catalog *catalog, const void *wish, memories_error **err
                   is_name_taken ? log->name : log->id);
         if (is_name_taken)
             error_hint(error,
-                       "update the existing deployment, or choose another --name; only if `memories status %s` shows "
-                       "that its machines are permanently gone, delete it with --forget",
+                       "update the existing deployment, or choose another --name; only if `memories status %s` "
+                       "shows that its machines are permanently gone, remove it with `memories delete --forget`",
                        log->name);
         return MEMORIES_CONFLICT;
     }
     if (catalog->epoch != log->epoch)
         return error_with_hint(error, MEMORIES_BUSY, "nothing was changed: run the command again",
-                               "the shared state at %s got a new key or was cleaned up in the meantime", address);
+                               "the shared state at %s got a new encryption key or was cleaned up in the meantime",
+                               address);
     if (same_id)
         catalog_remove_log(catalog, same_id);
     return catalog_add_log(catalog, log) ? 0 : error_no_memory(error);

@@ -58,11 +58,12 @@ static int check_users(struct session *source, memories_error **error)
     AUTO_JSON json_object *users = uses_find_users(source);
     json_each(users, user)
         if (json_has_string(json_get(uses_get(record_spec(user), "used"), "names"), source->id))
-            return error_with_hint(error, MEMORIES_CONFLICT,
-                                   "refer to the deployment by name in the key `uses`, and update the deployment "
-                                   "that has this key",
-                                   "%s refers to %s by its id, but the new deployment gets a different id",
-                                   uses_name_of(user), source->id);
+            return error_with_hint(
+                error, MEMORIES_CONFLICT,
+                "in the configuration of the deployment that uses this one, replace the id under the key "
+                "`uses` with the deployment's name, and apply that with `memories update`",
+                "%s refers to %s by its id, but the new deployment gets a different id", uses_name_of(user),
+                source->id);
     return users ? 0 : error_no_memory(error);
 }
 

@@ -44,8 +44,8 @@ static int inherit_chains(struct session *source, struct session *target, memori
         int failed = secrets_inherit_chain(target->secrets, json_get_string(order, "id"), records, error);
         if (failed == MEMORIES_NOT_FOUND)
             session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
-                           "%s has no certificate for the names of the site %s, so a new one is ordered", source->id,
-                           json_string_at(json_get(order, "names"), 0));
+                           "%s has no certificate for the domain names of the site %s, so a new certificate is ordered",
+                           source->id, json_string_at(json_get(order, "names"), 0));
         else if (failed)
             return failed;
     }

@@ -239,9 +239,10 @@ static int open_recorded(struct migration *migration, struct session *session, s
 static int refuse_without_source(const struct migration *migration, memories_error **error)
 {
     return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "if you need its data, deploy a backup: memories deploy --from FILE --name NEW",
-                           "%s, from which %s was migrated, is deleted", json_get_string(migration->journal, "source"),
-                           migration->target->id);
+                           "if you need the old deployment's data, deploy a backup: memories deploy --from FILE --name "
+                           "NEW",
+                           "the old deployment %s, from which %s was migrated, has been deleted",
+                           json_get_string(migration->journal, "source"), migration->target->id);
 }
 
 /* A migration can only go on towards a deployment that still exists. */
@@ -307,11 +308,12 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
 
     bool loses_writes = forward_may_have_writes(migration);
     if (loses_writes && !(flags & MEMORIES_ALLOW_DATA_LOSS))
-        return error_with_hint(error, MEMORIES_CONFLICT,
-                               "add --allow-data-loss; if the new deployment is running, those writes are saved in a "
-                               "backup first",
-                               "%s lacks the writes that %s has accepted since the migration", migration->source->id,
-                               migration->target->id);
+        return error_with_hint(
+            error, MEMORIES_CONFLICT,
+            "to roll back anyway, add --allow-data-loss; if the new deployment is running, the writes "
+            "that it has accepted are saved in a backup first",
+            "%s lacks the writes that %s has accepted since the migration", migration->source->id,
+            migration->target->id);
 
     if (loses_writes && json_set_bool(migration->journal, "has_writes", true))
         return error_no_memory(error);

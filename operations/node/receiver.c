@@ -278,8 +278,9 @@ static int put_text(const struct receiver *receiver, const char *path, const cha
 /* Another updater stays while it is at work. A build gives up soon, since it can follow the node's restart. */
 static int await_other_updater(const struct receiver *receiver, json_object **answer, memories_error **error)
 {
-    static const char message[] = "waiting for an earlier update to finish; its output is in the log of "
-                                  "memories-receiver; if its command hangs, kill the command with `memories exec`";
+    static const char message[] =
+        "waiting for an earlier update to finish; its output is in the log of the service "
+        "memories-receiver; if a command of that update hangs, kill the command with `memories exec`";
     if (receiver->only_builds)
         return error_set(error, MEMORIES_TRANSIENT, "%s", message);
 

@@ -85,10 +85,10 @@ void watchdog_hand_over(struct session *session, int64_t suspended_ms, memories_
     bool goes_on = suspended_ms <= SLEEP_MS && !is_stopped && !watchdog_open(session, WATCHDOG_FINISH, NULL, NULL);
     memories_error *outage = NULL;
     error_set(&outage, MEMORIES_BUSY, "%s may not serve requests until this operation is finished%s", session->id,
-              goes_on ? "; the operation continues in the background, unless somebody else has taken over" : "");
+              goes_on ? "; the operation continues in the background, unless another process has taken it over" : "");
     error_hint(&outage,
-               "check the status with: memories status %s; if the bucket is unavailable, finish with: memories "
-               "resume %s --from-cache",
+               "check the status with: memories status %s; if the shared state's bucket is unavailable, "
+               "finish the operation with: memories resume %s --from-cache",
                session->id, session->id);
     error_chain(error, outage);
 }

@@ -203,10 +203,11 @@ int way_back_confirm(struct way_back *way, memories_error **error)
     enum wait_end end = way ? await(way, FOR_ANSWER, SILENCE_MS) : WAIT_ANSWERED;
     if (end == WAIT_ANSWERED || end == WAIT_CANCELLED)
         return end == WAIT_CANCELLED ? session_cancelled(way->session, error) : 0;
-    error_set(error, MEMORIES_TRANSIENT, "%s may have resumed before all of its data was read", way->session->id);
+    error_set(error, MEMORIES_TRANSIENT, "the workload of %s may have resumed before all of its data was read",
+              way->session->id);
     error_cause(error, "the workload resumes automatically when the node has not heard from this machine for %d s",
                 SILENCE_MS / 1000);
-    error_hint(error, "try again, from a machine that stays awake and connected");
+    error_hint(error, "try again from a computer that does not go to sleep or lose its network connection");
     return MEMORIES_TRANSIENT;
 }
 

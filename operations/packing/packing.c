@@ -180,10 +180,11 @@ static void warn_of_links(memories_context *context, const char *path, const str
         if (link_needs_this_machine(&manifest->entries[i], top) && !count++)
             first = &manifest->entries[i];
     AUTO_FREE char *text =
-        first ? text_format("symbolic links are shipped unchanged, and %zu in %s will be broken on a node, such as "
-                            "%s -> %s",
-                            count, path, first->path, first->target)
-              : NULL;
+        first
+            ? text_format("symbolic links are shipped unchanged, and %zu of the links in %s will be broken on a node, "
+                          "such as %s -> %s",
+                          count, path, first->path, first->target)
+            : NULL;
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
@@ -226,9 +227,10 @@ static bool is_withheld(const char *path, const struct stat *info, void *user_da
 static void warn_of_withheld(const struct selection *selection)
 {
     static const char note[] =
-        "not shipped, because they may contain secrets: %s; if a program needs one of these "
-        "files, add a line such as !/.env to %s/" IGNORE_FILE " (the same line without ! suppresses this note)%s";
-    const char *rule = selection->withholds_settings ? "; defaults: \"1.0\" excludes fewer files" : "";
+        "these files are not shipped, because they may contain secrets: %s; if a program needs one "
+        "of these files, add a line such as !/.env to %s/" IGNORE_FILE
+        " (the same line without ! suppresses this note)%s";
+    const char *rule = selection->withholds_settings ? "; the setting `defaults: \"1.0\"` excludes fewer files" : "";
     json_object *files = selection->withheld;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top, rule) : NULL;
@@ -238,8 +240,9 @@ static void warn_of_withheld(const struct selection *selection)
 static void warn_of_shipped(const struct selection *selection)
 {
     static const char note[] =
-        "shipped unencrypted because of defaults: \"1.0\", although they may contain secrets: %s; to exclude a file, "
-        "add a line such as /.env to %s/" IGNORE_FILE " (!/.env ships it without this note)";
+        "these files are shipped unencrypted because of defaults: \"1.0\", although they may contain "
+        "secrets: %s; to exclude a file, add a line such as /.env to %s/" IGNORE_FILE
+        " (!/.env ships it without this note)";
     json_object *files = selection->shipped;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
@@ -249,8 +252,8 @@ static void warn_of_shipped(const struct selection *selection)
 static void warn_of_suspects(const struct selection *selection)
 {
     static const char note[] =
-        "shipped, although they may contain secrets from before a recovery or an upgrade: %s; to exclude a file, add "
-        "a line /NAME to %s/" IGNORE_FILE " (!/NAME ships it without this note)";
+        "these files are shipped, although they may contain secrets from before a recovery or an "
+        "upgrade: %s; to exclude a file, add a line /NAME to %s/" IGNORE_FILE " (!/NAME ships it without this note)";
     json_object *files = selection->suspects;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
@@ -385,10 +388,11 @@ static void warn_of_old_selection(memories_context *context, const memories_conf
     if (withholds == defaults_have(defaults_of_record(record), RULE_WITHHOLD_PRIVATE_FILES))
         return;
 
-    AUTO_FREE char *text = text_format("%s keeps the files that were packed earlier; with defaults: \"%s\", .env and "
-                                       "similar files are %s only by: memories update %s FILE",
-                                       json_get_string(place, "path"), defaults_text(config->defaults),
-                                       withholds ? "removed" : "added", record_id(record));
+    AUTO_FREE char *text =
+        text_format("%s keeps the files that were packed earlier; with `defaults: \"%s\"`, .env and similar "
+                    "files are %s only when you run: memories update %s FILE",
+                    json_get_string(place, "path"), defaults_text(config->defaults), withholds ? "removed" : "added",
+                    record_id(record));
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 

@@ -94,8 +94,9 @@ static int add_other_deployment(struct packing *packing, struct store *store, js
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *record = store_deployment_find(store, record_id(brief), &problem);
     if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND) {
-        AUTO_FREE char *text = text_format("files that contain secrets of %s may not be recognized: %s",
-                                           record_id(brief), memories_error_message(problem));
+        AUTO_FREE char *text =
+            text_format("memories may fail to detect files that contain secrets of the deployment %s: %s",
+                        record_id(brief), memories_error_message(problem));
         context_say(packing->context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
     }
 

@@ -88,8 +88,8 @@ static int add_url(struct buffer *normal, const char *url, memories_error **erro
     const char *path = authority + strcspn(authority, "/?"), *query = strchrnul(path, '?');
     if (holds_secret(authority, query))
         return refuse("contains a password or a token",
-                      "remove the credentials, because addresses are stored and displayed; the provider finds its "
-                      "credentials in the same way as for a deployment",
+                      "remove the credentials from the address, because addresses are stored and displayed; the "
+                      "provider finds its credentials in the same way as for a deployment",
                       error);
     if (path == authority)
         return refuse("has no bucket or host", FORMS_HINT, error);

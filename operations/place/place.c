@@ -91,7 +91,7 @@ int place_add_object(struct place_request *listing, const char *name, int64_t by
 {
     size_t count = listing->object_count;
     if (count == PLACE_OBJECTS_MAX)
-        return error_with_hint(error, MEMORIES_FAILED, "use a path that only memories writes to",
+        return error_with_hint(error, MEMORIES_FAILED, "use a path that no program other than memories writes to",
                                "there are more than %zu objects below \"%s\"", count, listing->name);
     if (!(count & (count - 1))) { /* the array is full at each power of two */
         struct place_object *grown = reallocarray(listing->objects, count ? 2 * count : 1, sizeof *grown);
@@ -190,7 +190,10 @@ static int try_batch(struct place *place, struct batch batch, struct place_limit
         compare(&batch.requests[i], &reads[i]);
         if (!failed && reads[i].outcome == PLACE_ABSENT)
             failed =
-                error_set(error, MEMORIES_TRANSIENT, "the object %s can be neither created nor read", reads[i].name);
+                error_set(error, MEMORIES_TRANSIENT,
+                          "the object %s can't be created because it seems to exist, but a request to read it finds no "
+                          "such object",
+                          reads[i].name);
         if (batch.requests[i].outcome == PLACE_UNKNOWN)
             place_requests_clear(&batch.requests[i], 1);
     }

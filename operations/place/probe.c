@@ -24,8 +24,8 @@ struct probe {
 static int refuse(const struct probe *probe, const char *fault, memories_error **error)
 {
     error_set(error, MEMORIES_UNSUPPORTED, "%s can't store shared state: %s", place_address(probe->place), fault);
-    error_hint(error, "two commands could overwrite each other's changes there; choose another storage service, or a "
-                      "later version of this service. The location can still store backups");
+    error_hint(error, "two commands could overwrite each other's changes at this location; choose another storage "
+                      "service, or a later version of this service. The location can still store backups");
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -60,7 +60,8 @@ static int check_race(const struct probe *probe, memories_error **error)
         winners += requests[i].outcome == PLACE_DONE;
     place_requests_clear(requests, ARRAY_COUNT(requests));
     return !failed && winners > 1
-               ? refuse(probe, "it does not honour \"create if absent\" for concurrent requests", error)
+               ? refuse(probe, "the storage service does not honour \"create if absent\" for concurrent requests",
+                        error)
                : failed;
 }
 
@@ -68,17 +69,17 @@ static const char *judge(const struct probe *probe, const struct place_request *
                          const struct place_request *listing)
 {
     if (!text_equals((const char *)again->found, CONTENT))
-        return "it does not honour \"create if absent\", and has replaced an object";
+        return "the storage service does not honour \"create if absent\", and has replaced an object";
     if (!text_equals((const char *)read->found, CONTENT))
-        return "a new object can't be read immediately";
+        return "a new object can't be read immediately after it was written";
     if (listing->object_count != listing->limit)
         return "new objects are not listed immediately";
     for (size_t i = 0; i < listing->object_count; i++) {
         int64_t age_ms = listing->now_ms - listing->objects[i].modified_ms;
         if (strcmp(listing->objects[i].name, probe->names[i]))
-            return "it does not list objects in the order of their names";
+            return "the storage service does not list objects in the order of their names";
         if (age_ms < -CLOCKS_APART_MS || age_ms >= PROBE_LIFE_MS)
-            return "the timestamps of its objects do not agree with its own clock";
+            return "the timestamps of the storage service's objects do not agree with its own clock";
     }
     return NULL;
 }
@@ -103,7 +104,7 @@ static int check_deleted(const struct probe *probe, memories_error **error)
     array_each_while(listing.objects, listing.object_count, object, !failed) {
         struct place_request deletion = { .verb = PLACE_DELETE, .name = object->name };
         if (text_begins_with(object->name, probe->folder))
-            failed = refuse(probe, "it still lists an object that was deleted", error);
+            failed = refuse(probe, "the storage service still lists an object that was deleted", error);
         else if (text_begins_with(object->name, PLACE_PROBE_PREFIX) &&
                  listing.now_ms - object->modified_ms > PROBE_LIFE_MS)
             failed = place_send(probe->place, &deletion, 1, probe->limits, error);

@@ -23,11 +23,15 @@ static int add_commands(json_object *lines, bool follows, json_object *before, j
            json_equal(json_object_array_get_idx(before, same), json_object_array_get_idx(after, same)))
         same++;
     if (same == json_count(after))
-        return same < json_count(before) ? add_line(lines, "bootstrap.commands", "what they have done stays") : 0;
+        return same < json_count(before)
+                   ? add_line(lines, "bootstrap.commands", "the effects of the removed commands are not undone")
+                   : 0;
     AUTO_FREE char *input = text_format("bootstrap.commands[%zu]", same);
     return add_line(lines, input,
-                    follows ? "it and the commands after it run before the services start"
-                            : "may not run: this provider promises that only for new nodes");
+                    follows
+                        ? "this command and the commands after it run before the services start"
+                        : "may not run on existing nodes: this provider only guarantees that the command runs on new "
+                          "nodes");
 }
 
 /* member: what names the things of the list. The effect is another one for those that begin with a specifier. */

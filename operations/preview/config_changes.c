@@ -121,9 +121,10 @@ static int warn_of_reused_role(const struct session *session, json_object *confi
     if (!key || !role || !json_says(record_config(session->record), key, role))
         return 0;
 
-    AUTO_FREE char *text = text_format("the services previously had this identity as %s. Their tokens stay valid for "
-                                       "hours, and can delete the archive; give the archive a separate identity",
-                                       key);
+    AUTO_FREE char *text =
+        text_format("the services previously had this identity (through the key %s). Their tokens stay valid for "
+                    "hours, and can delete the archive; give the archive a separate identity",
+                    key);
     return notes_warn(notes, ARCHIVE_ROLE_WHERE, text);
 }
 

@@ -89,7 +89,7 @@ static int add_line(json_object *lines, const char *input, struct version before
     AUTO_FREE char *text = !change        ? NULL
                            : !looks_alike ? text_format("%s: %s", input, change)
                            : is_secret    ? text_format("%s: (secret, changed)", input)
-                                       : text_format("%s: changed behind its first %d bytes", input, SHOWN_BYTES_MAX);
+                                          : text_format("%s: changed after its first %d bytes", input, SHOWN_BYTES_MAX);
     json_object *line = text ? json_add_new_object(lines) : NULL;
     return FIRST_FAILURE(json_fill(line, JSON_TEXT("input", input), JSON_OPTIONAL_REF("before", old_value),
                                    JSON_OPTIONAL_REF("after", new_value)),

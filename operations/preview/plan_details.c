@@ -249,7 +249,8 @@ static void say_software(struct session *session, json_object *changes)
         if (text_equals(from, to))
             continue;
         session_printf(session, MEMORIES_EVENT_PHASE, "change",
-                       "change %s: %s -> %s; a rollback does not undo this, but installing %s and `update%s` does",
+                       "change %s: %s -> %s; a rollback does not undo this version change; to undo it, install %s "
+                       "and run `memories update%s`",
                        json_get_string(change, "name"), from, to, from,
                        json_get_bool(change, "is_downgrade", false) ? "" : " --allow-downgrade");
     }

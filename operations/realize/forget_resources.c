@@ -27,7 +27,8 @@ int forget_begin_change(memories_context *context, uint32_t flags, memories_erro
     if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
         return failed;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "use MEMORIES_FORGET only in calls that a person has requested, which have no `purpose`",
+                           "use MEMORIES_FORGET only in calls that a person has requested; a call that has a `purpose` "
+                           "set counts as automated",
                            "MEMORIES_FORGET is not allowed in automated calls");
 }
 

@@ -353,8 +353,8 @@ int orphans_await(struct session *session, memories_error **error)
             break;
         if (!said)
             session_printf(session, MEMORIES_EVENT_PHASE, "look",
-                           "waiting up to %lld s: a request to create %s got no response, and %s may not list the "
-                           "result yet",
+                           "waiting up to %lld s: a request to create %s got no response, and the provider %s may not "
+                           "list the new resource yet",
                            (long long)(left_ms + 999) / 1000, keys ? keys : "something", session->provider->name);
         said = true;
 
@@ -469,7 +469,7 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
         return failed;
     return error_with_hint(error, MEMORIES_NOT_FOUND,
                            "to abandon a current node, specify its name: memories heal ID --node NODE --forget",
-                           "no reachable machine has an abandoned node of %s", session->id);
+                           "no abandoned node of %s was found on any reachable machine", session->id);
 }
 
 int orphans_stop_former(struct session *session, memories_error **error)

@@ -64,8 +64,9 @@ int retire_shipments(struct session *session, memories_error **error)
             return session_cancelled(session, error);
 
         session_printf(session, MEMORIES_EVENT_WARNING, "ship",
-                       "%s keeps the files that were shipped to it earlier, so revoke any keys among them: %s", name,
-                       memories_error_message(problem));
+                       "%s keeps the files that were shipped to it earlier, so revoke any keys in those files; "
+                       "removing the files failed: %s",
+                       name, memories_error_message(problem));
         if (memories_error_retryable(problem) && json_add_string(unreached, name))
             return error_no_memory(error);
     }

@@ -193,8 +193,8 @@ static void store_or_warn(memories_context *context, const struct secret_forms *
 
     AUTO_FREE char *reason = error_reason(*problem);
     AUTO_FREE char *text =
-        text_format("later commands may not recognize files that contain these secrets, so keep such "
-                    "files outside of shipped directories: %s",
+        text_format("later commands may not detect files that contain these secrets, so keep such files outside "
+                    "of the directories that are shipped to the nodes: %s",
                     reason ? reason : "out of memory");
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }

@@ -109,7 +109,8 @@ int register_require_intact(const struct secret_register *secrets, json_object *
         return 0;
 
     error_set(error, MEMORIES_FAILED,
-              "the stored list of secrets of %s has a damaged row, so a previous secret may not be recognized",
+              "the stored list of secrets of %s has a damaged row, so memories may fail to recognize a "
+              "previous value of a secret",
               record_id(secrets->record));
     if (!store_is_shared(secrets->store))
         error_hint(error,

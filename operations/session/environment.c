@@ -73,9 +73,8 @@ static char *path_of(struct environment *environment, const char *reference, mem
     if (!environment->files) {
         error_set(error, MEMORIES_NOT_FOUND, "this machine has no client certificate for connecting to %s",
                   environment->session->id);
-        error_hint(
-            error,
-            "copy the deployment's files below secrets/ of the state directory from the machine that deployed it");
+        error_hint(error, "on the machine that created the deployment, find its files under secrets/ in the state "
+                          "directory, and copy them to the same place on this machine");
         return NULL;
     }
     if (!strcmp(reference, "secret:client/docker"))
@@ -106,9 +105,12 @@ static int add_for_user(struct environment *environment, struct buffer *text, co
         return 0;
     }
     if (!text_begins_with(reference, SECRET_TOKEN))
-        return error_with_hint(error, MEMORIES_INVALID,
-                               "to share that key anyway, pass the files that `memories env` lists as secrets",
-                               "can't use %s: its clients would need its administrative key", environment->session->id);
+        return error_with_hint(
+            error, MEMORIES_INVALID,
+            "to share the administrative key anyway, take the files that `memories env` lists, and pass "
+            "them to the other deployment as secrets",
+            "can't use %s from another deployment: the clients there would need its administrative key",
+            environment->session->id);
     const char *token = secrets_get(environment->session->secrets, reference, NULL, error);
     if (!token)
         return MEMORIES_FAILED;
@@ -199,7 +201,8 @@ static int resolve_steps(struct environment *environment, memories_error **error
         json_each_member(step, verb, value) {
             AUTO_FREE char *whole = value ? resolve(environment, json_object_get_string(value), error) : NULL;
             if (!whole || !json_object_set_string(value, whole))
-                return error_set(error, MEMORIES_INTERNAL, "topology %s: its route has an invalid step \"%s\"",
+                return error_set(error, MEMORIES_INTERNAL,
+                                 "topology %s: the `route` in its environment document has an invalid step \"%s\"",
                                  environment->session->topology->name, verb);
         }
     }

@@ -56,12 +56,12 @@ static char *describe_move(json_object *entry, json_object *targets)
     if (!json_get_string(entry, "to"))
         return text_format("remove the DNS record of %s, or point it elsewhere", names);
     if (json_get_bool(entry, "in_the_way", false))
-        return text_format("remove the DNS record of %s, because its new address can only be created after this "
-                           "address is released",
+        return text_format("remove the DNS record of %s, because the new IP address can only be created after the "
+                           "current IP address is released",
                            names);
     if (*addresses)
         return text_format("move the DNS record of %s to %s", names, addresses);
-    return text_format("move the DNS record of %s to %s, which the update reports", names, place);
+    return text_format("move the DNS record of %s to %s (see the output of the update)", names, place);
 }
 
 json_object *kept_advice(const struct session *session, json_object *spec, json_object *choices, json_object *resources)

@@ -69,7 +69,7 @@ static int require_key(const struct session *session, memories_error **error)
     bool is_default = login_is_planned(spec) || rule_applies(spec, RULE_LOGIN_KEY);
     error_hint(error, "`memories update %s%s` gives the nodes a login key, with a restart that keeps their data%s",
                session->id, json_get_bool(config, LOGIN_KEY, is_default) ? "" : " --set " LOGIN_KEY "=true",
-               is_default ? "" : " (with defaults: \"1.1\" a deployment gets one by default)");
+               is_default ? "" : " (with `defaults: \"1.1\"`, a deployment gets a login key by default)");
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -107,11 +107,10 @@ int login_ask(struct login *login, struct session *session, const struct login_r
 {
     const struct plugin *provider = session->provider;
     if (!provider->ops.provider.enter)
-        return error_with_hint(
-            error, MEMORIES_UNSUPPORTED,
-            "the provider's plugin lacks the function `enter` (since 1.2): get a newer plugin, or log in by other "
-            "means",
-            "provider %s %s can't run programs on its nodes", provider->name, provider->version);
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "the provider's plugin lacks the function `enter` (added in version 1.2 of the plugin "
+                               "interface): get a newer plugin, or log in by other means",
+                               "provider %s %s can't run programs on its nodes", provider->name, provider->version);
     int failed = require_key(session, error);
     if (failed)
         return failed;

@@ -60,8 +60,9 @@ static int write_to_record(struct session *session, memories_error **error)
 static int advise(const struct session *session, const char *what, const char *needed, memories_error **error)
 {
     error_hint(error,
-               "install %s %s or later on this machine; until then you can only inspect, back up, stop and delete; "
-               "to downgrade to the older version, create a backup and run: memories update %s --allow-downgrade",
+               "install %s %s or later on this machine; until then you can only inspect, back up, stop and "
+               "delete the deployment; to downgrade to the older version, create a backup and run: memories "
+               "update %s --allow-downgrade",
                what, needed, session->id);
     return MEMORIES_UNSUPPORTED;
 }

@@ -132,8 +132,8 @@ static int write_archive(memories_context *context, const struct log_file *file,
               "its checksum",
               file->name);
     error_hint(error,
-               "move the directory %s/bundles away, and run an update with the configuration file that refers "
-               "to the files",
+               "rename the directory %s/bundles, and run `memories update` with the configuration file that "
+               "refers to the application's files",
                context->state_dir);
     return MEMORIES_FAILED;
 }
@@ -193,7 +193,7 @@ int bundles_upload_all(struct replica *replica, struct store *from, memories_err
         AUTO_MANIFEST struct manifest manifest = { 0 };
         if (manifest_load(replica->state->context->state_dir, digest, &manifest, &problem) != MEMORIES_NOT_FOUND)
             continue;
-        warn(replica, "the shared state will lack files of a release", problem);
+        warn(replica, "the shared state will lack the application files of one release", problem);
         json_object_object_del(digests, digest);
     }
     return upload(replica, digests, error);

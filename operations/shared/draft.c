@@ -57,8 +57,11 @@ static int read_file(const struct replica *replica, struct buffer *file, memorie
         return error_no_memory(error);
     if (parse(file, &(struct draft){ 0 }))
         return 0;
-    return error_with_hint(error, MEMORIES_CONFLICT, "continue without those changes: memories state reset",
-                           "%s, which contains changes that were made from the cache, is damaged", path);
+    return error_with_hint(error, MEMORIES_CONFLICT,
+                           "to continue without the changes that were not uploaded, run: memories state reset",
+                           "the file %s is damaged; it contains changes that were made with --from-cache and not "
+                           "uploaded yet",
+                           path);
 }
 
 bool draft_exists(const struct replica *replica)

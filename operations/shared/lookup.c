@@ -176,7 +176,8 @@ static int check_unshared(const memories_context *context, memories_error **erro
 {
     if (context->is_trying || context->state_address || !state_passphrase(context))
         return 0;
-    error_set(error, MEMORIES_INVALID, "a passphrase for shared state is set, but no address of a shared state");
+    error_set(error, MEMORIES_INVALID,
+              "a passphrase for shared state is set, but no address is set for the shared state");
     error_hint(error, "set MEMORIES_STATE; or, for a deployment that only this machine manages, unset "
                       "MEMORIES_STATE_PASSPHRASE");
     return MEMORIES_INVALID;
@@ -193,7 +194,9 @@ static int check_not_pulled(struct state *state, json_object *record, memories_e
     if (!former || former->end != LOG_MOVED_OUT || text_equals(former->id, record_id(record)))
         return failed;
     error_set(error, MEMORIES_CONFLICT, "%s was pulled out of the shared state, and may still be running", name);
-    error_hint(error, "push that deployment again, choose another --name, or free the name: memories state forget %s",
+    error_hint(error,
+               "push that deployment back into the shared state, choose another --name, or free the name: "
+               "memories state forget %s",
                former->id);
     return MEMORIES_CONFLICT;
 }
@@ -230,7 +233,8 @@ void shared_offer_cache(struct store *store, memories_error **error)
         return;
     memories_error *more = NULL;
     error_set(&more, code, "no change was made to %s", replica->log.id);
-    error_hint(&more, "for a rollback, restart, backup, start, stop or resume that can't wait, add --from-cache");
+    error_hint(&more, "if a rollback, restart, backup, start, stop or resume is urgent, add --from-cache to use "
+                      "this machine's cached copy of the shared state");
     error_chain(error, more);
 }
 
@@ -242,8 +246,8 @@ int shared_note_offline(struct store *store, memories_error **error)
     const char *id = replica->log.id;
     replica_tell_trouble(replica);
     state_warn(replica->state, id,
-               "working from the cache: no lock prevents other machines from changing %s, and they only see these "
-               "changes after a command on this machine can use %s again",
+               "working from the cache: no lock prevents other machines from changing %s, and they will not "
+               "see this machine's changes until a command here can reach %s again",
                id, place_address(replica->state->place));
     return store_audit_add(store, id, "from cache", NULL, error);
 }

@@ -140,7 +140,7 @@ static int check_snapshot(struct replica *replica, struct log_payload rows, int6
     if (!found.record || summary_follows(&found, &seen))
         return 0;
     return object_set_back(replica->state->place, layout_record(&replica->log, number, LAYOUT_SNAPSHOT).text,
-                           "lacks changes that were made", error);
+                           "lacks changes that were made earlier, which this machine has already read", error);
 }
 
 static int apply_entry(struct replica *replica, const struct log_entry *entry, memories_error **error)

@@ -177,7 +177,10 @@ struct state *state_open_directory(memories_context *context, const char *direct
     if (state && team_version(state->team) && text_equals(state->directory, directory))
         return state;
     state_close(state);
-    error_set(error, MEMORIES_FAILED, "%s contains no keys that record the address of the shared state", directory);
+    error_set(error, MEMORIES_FAILED,
+              "the directory %s does not contain the keys of a shared state, so the address of the shared "
+              "state is unknown",
+              directory);
     return NULL;
 }
 

@@ -153,7 +153,7 @@ static void lose(struct replica *replica, const memories_error *problem)
     error_where(&replica->loss, "%s", place_address(replica->state->place));
     error_cause(&replica->loss, "%s",
                 reason ? reason : "the lock was not renewed in time, for example because this machine was suspended");
-    error_hint(&replica->loss, "unless somebody else has taken over, continue with: memories resume %s",
+    error_hint(&replica->loss, "unless another process has taken over the operation, continue with: memories resume %s",
                replica->log.id);
     replica->trusted_until_ms = clock_boot_ms();
     rows_discard(replica->store, NULL);

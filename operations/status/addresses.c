@@ -180,22 +180,22 @@ static const char *find_excuse(struct session *session, json_object *port,
     const char *site = json_get_string(port, "site");
     int number = (int)json_get_int(port, "port", 0);
     if (response->error_code == MEMORIES_UNSUPPORTED && site)
-        return "this machine has no route to it";
+        return "this machine has no route to that address";
     if (!is_let_in(session, number))
-        return "it accepts no connection from this machine, which the firewall may be blocking";
+        return "the port accepts no connection from this machine, which the firewall may be blocking";
     if (!site)
         return NULL;
     if (json_get_bool(port, "indirect", false))
-        return "the site works on its host, but does not respond to this machine, which logs in over a different "
-               "route than visitors use";
+        return "the site works on its host, but does not respond to this machine, which reaches the host by "
+               "a different route than visitors do";
     if (response->status || json_get(port, "second")) /* the name would lead to that server, or to the first address */
         return NULL;
     AUTO_SITE_PROBE struct site_probe probe = { .session = session };
     if (!site_probe_add(&probe, site, site, number, false))
         site_probe_start(&probe);
     return site_probe_await(&probe) && !probe.results->error_code
-               ? "it does not respond to this machine, but the site's domain responds at another address, such as a "
-                 "CDN's"
+               ? "this address does not respond to this machine, but the site's domain responds at another "
+                 "address, such as a CDN's"
                : NULL;
 }
 
@@ -226,7 +226,8 @@ static int add_check(struct session *session, json_object *checks, json_object *
     const char *unchecked =
         failures ? find_excuse(session, port, &responses[first]) : json_get_string(port, "unchecked");
     if (!failures && !unchecked && !json_get(port, "site") && json_get_bool(port, "indirect", false))
-        unchecked = "it works on its host, but this machine logs in over a different route than clients use";
+        unchecked = "the service works on its host, but this machine reaches the host by a different route than "
+                    "clients do";
     AUTO_FREE char *endpoint =
                        balancer_endpoint(NULL, sampled_host(port, first, size), (int)json_get_int(port, "port", 0)),
                    *message = NULL;
@@ -298,8 +299,9 @@ static int tell_if_served(json_object *checks, json_object *status)
 {
     if (json_find(checks, "result", "failed") || json_find(checks, "result", "unchecked") || !json_count(checks))
         return 0;
-    return verdict_warn(status, "the site's ports respond to visitors, so the site may be working, and possibly only "
-                                "the login from this machine is failing");
+    return verdict_warn(status,
+                        "the site's ports respond to visitors, so the site may be working; the only fault may be "
+                        "that this machine can't log in to the host");
 }
 
 int addresses_report(struct session *session, json_object *resources, struct site_probe *begun, json_object *status,

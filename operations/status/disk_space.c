@@ -271,8 +271,8 @@ static int report_condition(json_object *status, const char *faulty_node)
 {
     json_object *faulty = faulty_node ? json_find(json_get(status, "space"), "node", faulty_node) : NULL;
     if (faulty && !json_get(faulty, "free_bytes")) {
-        AUTO_FREE char *why =
-            text_format("the disk of %s rejected writes, and could not be checked again", faulty_node);
+        AUTO_FREE char *why = text_format(
+            "the disk of %s rejected writes earlier, and its current state could not be checked", faulty_node);
         return verdict_report(status, PART_DISK, CONDITION_UNKNOWN, why);
     }
     if (json_get(faulty, "read_only")) {

@@ -49,8 +49,8 @@ static int warn_of_builder(json_object *status, json_object *node, json_object *
 {
     if (!told) {
         AUTO_FREE char *warning =
-            text_format("the jobs run only on %s, and wait while that node is down; a run that is "
-                        "delayed by more than its catch_up_s is skipped",
+            text_format("the jobs run only on %s, and wait while that node is down; a run is skipped if it is "
+                        "delayed by more than the job's `catch_up_s` seconds",
                         json_get_string(node, "name"));
         return verdict_warn(status, warning);
     }

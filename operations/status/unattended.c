@@ -87,8 +87,8 @@ static void say_turned_off(struct session *session, json_object *before)
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (json_get(former, keys[i]) && !json_get(record_config(session->record), keys[i]))
             session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                           "this update disables `%s`, because the configuration lacks that key; to enable it, "
-                           "update again with the key",
+                           "this update disables `%s`, because the configuration lacks that key; to enable the feature "
+                           "again, add the key and repeat the update",
                            keys[i]);
 }
 

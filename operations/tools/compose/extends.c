@@ -41,7 +41,9 @@ static void resolve(struct import *import, json_object *services, const char *na
     json_object *base = json_get_object(services, other);
     if (!base || depth > CHAIN_MAX) {
         import_fail(import, key, "in `extends`, name another service of this file",
-                    base ? "service %s extends itself, or too many other services" : "there is no service %s", other);
+                    base ? "service %s extends itself, or its chain of `extends` is too long"
+                         : "there is no service %s",
+                    other);
         return;
     }
     resolve(import, services, other, depth + 1);

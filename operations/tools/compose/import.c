@@ -20,7 +20,7 @@ static json_object *prepare_services(struct import *import)
     json_object *services = json_get_object(import->root, "services");
     int count = services ? json_object_object_length(services) : 0;
     if (!count || count > SERVICES_MAX)
-        import_fail(import, "services", "give a Compose file; a memories configuration does not need to be imported",
+        import_fail(import, "services", "specify a Compose file; a memories configuration does not need to be imported",
                     "expected a mapping of 1 to %d services, keyed by name", SERVICES_MAX);
     variables_read_file(import, import_path(import, ".env"), false, import->dotenv);
     json_each_member(import->root, key, value) {
@@ -30,7 +30,7 @@ static json_object *prepare_services(struct import *import)
     json_each_member(services, name, service) {
         if (!json_object_is_type(service, json_type_object) || strlen(name) > NAME_LENGTH_MAX)
             import_fail(import, import_format(import, "services.%.200s", name),
-                        "write the service's keys below a short service name",
+                        "give the service a short name, and write its settings as a mapping below that name",
                         "expected a service: a mapping with an image");
         environment_normalize(import, service, "environment");
     }
@@ -92,7 +92,9 @@ static char *answer(struct import *import, json_object *file)
     AUTO_FREE char *yaml = config_write_text(file);
     import_check(import, !yaml);
     AUTO_JSON json_object *again =
-        yaml ? config_parse_text(yaml, strlen(yaml), "the configuration for it", &import->error) : NULL;
+        yaml
+            ? config_parse_text(yaml, strlen(yaml), "the configuration generated from the Compose file", &import->error)
+            : NULL;
     AUTO_JSON json_object *result = again ? json_object_new_object() : NULL;
     import_check(import, !result || json_fill(result, JSON_REF("configuration", file), JSON_TEXT("yaml", yaml),
                                               JSON_REF("notes", import->notes), JSON_REF("secrets", import->secrets)));

@@ -43,7 +43,8 @@ bool import_spend(struct import *import, const char *key, size_t bytes)
 {
     if (bytes > import->bytes_left)
         import_fail(import, key, "move long texts out of the Compose file, into separate files",
-                    "variables, their files and `extends` add more than %u bytes of text", CONFIG_TEXT_BYTES_MAX);
+                    "expanding variables, environment files and `extends` adds more than %u bytes of text",
+                    CONFIG_TEXT_BYTES_MAX);
     else
         import->bytes_left -= bytes;
     return !import->error;

@@ -14,11 +14,12 @@ static const struct advice common_advices[] = {
     { "volumes_from", "mounting the volumes of another service is not supported",
       "to share data, list the same named volumes in both services" },
     { "extends include", "other Compose files are not read",
-      "merge the files with `docker compose config`, and import its output" },
+      "merge the Compose files with `docker compose config`, and import its output" },
     { "driver driver_opts external", "a volume is always a directory on its node, and is initially empty",
-      "copy the volume's data in with memories exec" },
+      "copy the existing data into the volume with `memories exec`" },
     { "tty stdin_open develop", "this key is only for interactive development",
-      "use memories exec to run commands in the container, and memories update to deploy changes" },
+      "use `memories exec` to run commands in the container, and `memories update` to deploy "
+      "changes" },
     { 0 },
 };
 

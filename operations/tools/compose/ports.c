@@ -63,7 +63,8 @@ static bool publish(struct import_service *service, const struct import_port *po
     if (!owner && compose_is_among(name, target->reserved_ports))
         owner = target->reserved_by;
     if (owner) {
-        import_note(import, port->key, import_format(import, "publish another port under %s", target->ports_key),
+        import_note(import, port->key,
+                    import_format(import, "choose another port to publish, and add it under %s", target->ports_key),
                     "not imported: port %s is used by %s", name, owner);
         return true;
     }
@@ -85,10 +86,11 @@ static void publish_range(struct import_service *service, struct import_port por
 
 static void note_unpublished(struct import *import, const char *key, const char *reason)
 {
-    const char *hint = import_format(import,
-                                     "other services can still reach the port; for outside clients, add it under %s, "
-                                     "and allow them under network.security.rules",
-                                     import->target->ports_key);
+    const char *hint =
+        import_format(import,
+                      "other services can still reach the port; for outside clients, add the port under %s, and "
+                      "allow those clients under network.security.rules",
+                      import->target->ports_key);
     import_note(import, key, hint, "the port is not published: %s", reason);
 }
 
@@ -105,12 +107,15 @@ static void carry_port(struct import_service *service, json_object *entry, const
     if (!read_range(import, port.target, &target) || (port.protocol && !compose_is_among(port.protocol, "tcp udp")))
         import_note_wrong(import, key, "a port such as 8080:80 or 53:53/udp");
     else if (!is_for_all && !is_local)
-        note_unpublished(import, key, "a node can only publish a port on all of its addresses");
+        note_unpublished(import, key,
+                         "a node can't publish a port on one specific IP address, only on all of its addresses");
     else if (!port.published || !*port.published || !strcmp(port.published, "0"))
         note_unpublished(import, key, "no host port is specified");
     else if (!read_range(import, port.published, &published) || target.last - target.first >= RANGE_PORTS_MAX ||
              (target.last > target.first && target.last - target.first != published.last - published.first))
-        import_note_wrong(import, key, "two ports, or two ranges of the same length, of at most 100");
+        import_note_wrong(import, key,
+                          "a host port and a container port, or two port ranges of the same length, with at most 100 "
+                          "ports each");
     else
         publish_range(service, (struct import_port){ key, published.first, target.first, is_udp, is_local },
                       target.last);

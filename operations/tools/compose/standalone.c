@@ -9,17 +9,18 @@
 
 static const struct advice advices[] = {
     { "healthcheck",
-      "depends_on only waits until a service listens, and only the service web has a health check, by "
-      "HTTP",
-      "set health.path to a page of the service web, and allow time to start with health.start_period_s" },
+      "`depends_on` only waits until a service listens on its port, and only the service named "
+      "`web` has a health check, which uses HTTP",
+      "set health.path to a page of the service named `web`, and give the service time to start "
+      "with health.start_period_s" },
     { "networks", "all services can reach each other, but only by their service names",
       "use the service names instead of network aliases and fixed IP addresses" },
     { "network_mode", "each container has its own network",
-      "reach other services by their names and the node as host.containers.internal, and list ports under the key "
-      "`publish`" },
+      "connect to other services by their names, and to the node by the name "
+      "host.containers.internal; list ports for outside clients under the key `publish`" },
     { "extra_hosts dns dns_search dns_opt", "containers use their node's name resolution",
-      "write the host's IP address into the service's settings, instead of a custom host name; the node is "
-      "host.containers.internal" },
+      "write the host's IP address into the service's settings, instead of a custom host name; to "
+      "reach the node itself, use the name host.containers.internal" },
     { "replicas scale mode placement constraints preferences endpoint_mode",
       "each service has one instance, on the single node",
       "to run a second instance, copy the service under another name, or import the file for the topology swarmed" },
@@ -27,7 +28,7 @@ static const struct advice advices[] = {
       "a service is only restarted when it exits, and restart limits and delays can't be "
       "configured",
       "set the key `restart` to always, on-failure or never" },
-    { "logging", "memories keeps the output of each service", "read the output with memories logs" },
+    { "logging", "memories keeps the output of each service", "read the output with `memories logs`" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add use_api_socket",
       "containers have podman's default privileges, and no access to their node's devices or namespaces",
@@ -42,11 +43,12 @@ static const struct advice advices[] = {
       "stops",
       "check whether the service's user may write to that path" },
     { "init", "the image's entry point is the container's first process",
-      "if the program needs an init process, start `entrypoint` with an init program from the image" },
+      "if the program needs an init process, put an init program from the image at the beginning "
+      "of `entrypoint`" },
     { "update_config rollback_config", "a failed update is rolled back",
-      "set how long a new version is monitored with update.watch_s" },
+      "use the key update.watch_s to set how long a new version is monitored" },
     { "platform pull_policy", "the node pulls the image for its own architecture, and pins its digest",
-      "memories update --rebuild fetches a newer image" },
+      "to fetch a newer image, run: memories update --rebuild" },
     { "pre_start post_start pre_stop", "lifecycle hooks are not supported",
       "set the key `release` to a command that runs for each new version, or put the command into `entrypoint`" },
     { 0 },

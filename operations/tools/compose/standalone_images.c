@@ -39,9 +39,9 @@ static const char *find_obstacle(struct import *import, json_object *from, const
     if (strstr(context, "://") || text_after(context, "git@"))
         return "the build context is not a directory on this machine";
     if (json_get(from, "dockerfile_inline"))
-        return "the build's Dockerfile is not a file";
+        return "the Dockerfile is given inline (`dockerfile_inline`), not as a file";
     if (*dockerfile == '/' || strstr(dockerfile, "..") || strchr(dockerfile, '%'))
-        return "the Dockerfile is not a plain path within the build context";
+        return "the Dockerfile's path is not a plain relative path within the build context";
 
     const char *stage = json_get_string(from, "target");
     if (stage && (!compose_is_word(stage, "._-") || strlen(stage) > STAGE_LENGTH_MAX))

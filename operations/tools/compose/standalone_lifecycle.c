@@ -63,13 +63,13 @@ static const char *find_obstacle(const struct import_workload *workload, const s
                                  const struct import_service *owner)
 {
     if (json_get(workload->to, "release"))
-        return "another command is already used as `release`";
+        return "the key `release` is already set to another command";
     if (owner->runs_once || !has_same(service, owner, "image"))
-        return "`release` can't run in this service's image";
+        return "the `release` command can't run in this service's image";
     if (!has_same(service, owner, "entrypoint"))
-        return "`release` can't use this service's entry point";
+        return "the `release` command can't use this service's entry point";
     if (!json_get(service->to, "command"))
-        return "the service has no command that could be used as `release`";
+        return "the service has no command that could be used for the key `release`";
     return NULL;
 }
 
@@ -78,8 +78,11 @@ static void note_difference(const struct import_service *service, const struct i
     struct import *import = service->import;
     const char *owner_name = json_get_string_or(owner->to, "name", "");
     import_note(import, import_format(import, "%s.%s", service->key, name),
-                import_format(import, "if the command needs this setting, add it to %s", owner_name),
-                "not imported: `release` uses the settings of %s, which differ", owner_name);
+                import_format(import, "if the `release` command needs this setting, add the setting to the service %s",
+                              owner_name),
+                "not imported: the `release` command runs with the settings of the service %s, where this "
+                "setting is different",
+                owner_name);
 }
 
 static void note_differences(const struct import_service *service, const struct import_service *owner)
@@ -108,9 +111,11 @@ bool standalone_make_release(struct import_workload *workload, struct import_ser
     const char *obstacle = find_obstacle(workload, service, owner);
     if (obstacle) {
         set_restart(service, "on-failure");
-        import_note(
-            import, service->key, "make sure that the other services can start before this service has finished",
-            "the service runs at each start until it succeeds, and no other service waits for it: %s", obstacle);
+        import_note(import, service->key,
+                    "make sure that the other services can start before this service has finished",
+                    "the service is run at each startup and retried until it succeeds, and no other service "
+                    "waits for it: %s",
+                    obstacle);
         return false;
     }
 

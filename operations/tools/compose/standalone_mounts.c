@@ -58,6 +58,7 @@ void standalone_carry_permissions(struct import *import, const char *key, json_o
     for (size_t i = 0; i < ARRAY_COUNT(names); i++)
         if (import_take(import, entry, names[i]))
             import_note(import, import_format(import, "%s.%s", key, names[i]),
-                        "if the program requires a specific owner or mode, copy the file in the service's `entrypoint`",
+                        "if the program requires a specific owner or mode, make the service's `entrypoint` copy the "
+                        "file and set the owner or mode of the copy",
                         "not imported: all users of the container can read the file, and none can change it");
 }

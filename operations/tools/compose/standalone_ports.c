@@ -32,7 +32,8 @@ bool standalone_add_port(struct import_service *service, const struct import_por
 {
     struct import *import = service->import;
     if (port->is_udp) {
-        import_note(import, port->key, "if clients need the port, import the file for the topology swarmed",
+        import_note(import, port->key,
+                    "if clients need the port, import the Compose file for the topology `swarmed` instead",
                     "not imported: only TCP ports are published");
         return false;
     }
@@ -47,8 +48,8 @@ bool standalone_add_port(struct import_service *service, const struct import_por
 
     if (!port->is_local && is_among(port->target, STORE_PORTS))
         import_note(import, port->key,
-                    "other services don't need the port to be published: remove it from the key `publish`, or prefix "
-                    "it with 127.0.0.1:",
+                    "other services can reach the port even if it is not published: remove the port from the key "
+                    "`publish`, or prefix it with 127.0.0.1:",
                     "the port of a database or cache is publicly accessible");
 
     json_object *entry = import_append(import, service->to, "ports");
@@ -95,13 +96,15 @@ static void expose(struct import_workload *workload, const struct import_service
         port++;
 
     import_check(import, json_add(json_set_new_array(workload->to, "ports"), json_object_new_int(port)));
-    import_note(import, web->key,
-                import_format(import,
-                              "to keep the service private, rename it here and in %s, and remove workload.ports",
-                              client->key),
-                "unlike in Compose, the service is publicly accessible on port %d: a service named " WEB_SERVICE
-                " is always public",
-                port);
+    import_note(
+        import, web->key,
+        import_format(import,
+                      "to keep the service private, rename the service in its definition and in %s, and remove the "
+                      "key `workload.ports`",
+                      client->key),
+        "unlike in Compose, the service is publicly accessible on port %d: a service named " WEB_SERVICE
+        " is always public",
+        port);
 }
 
 /* For a service named `web` that publishes no HTTP. false: it keeps that name. */
@@ -129,8 +132,8 @@ static bool take_name(struct import_workload *workload, struct import_service *s
     if (client) {
         import_note(import, service->key,
                     "to get a domain and a health check, name the service " WEB_SERVICE
-                    " here and wherever it is used, and move its port from publish "
-                    "to port and workload.ports",
+                    " in its definition and wherever it is used; then remove its port number from `publish`, and "
+                    "add the number to both `port` and `workload.ports`",
                     "the service gets no domain and no health check: only " WEB_SERVICE
                     " gets them, and %s seems to depend on the current service name",
                     client->key);

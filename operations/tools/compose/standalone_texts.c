@@ -64,7 +64,8 @@ static void settle_command(struct import_service *service)
     else if (has_secret_within(arguments, 1))
         import_note(import, import_format(import, "%s.command", service->key),
                     "write `entrypoint: []`, and put the image's program with its arguments under the key `command`",
-                    "not imported: the first word contains a password, and can't be replaced by a secret");
+                    "not imported: the first word of the command contains a password, and can't be replaced by a "
+                    "secret");
     else
         import_check(import, json_set_optional_ref(service->to, "command", arguments));
 }

@@ -37,8 +37,8 @@ static void carry_stop_timeout(struct import_service *service)
     }
 
     if (seconds > STOP_TIMEOUT_MAX_S)
-        import_note(import, key, "check whether the program stops within that time",
-                    "the value is lowered to the limit of %d s", STOP_TIMEOUT_MAX_S);
+        import_note(import, key, "check whether the program stops within the lowered timeout",
+                    "the stop timeout is lowered to the limit of %d s", STOP_TIMEOUT_MAX_S);
     import_check(import,
                  json_set_int(service->to, "stop_timeout_ms", llround(fmin(seconds, STOP_TIMEOUT_MAX_S) * 1000)));
 }

@@ -7,7 +7,7 @@ static const struct advice advices[] = {
     { "depends_on", "all services start at the same time",
       "a task that exits is restarted; give a slow service more time with health.start_period_s" },
     { "restart restart_policy", "a task that exits is always restarted",
-      "remove a service that should run only once, and run its command with memories exec" },
+      "if a service should run only once, remove it, and run its command with `memories exec`" },
     { "networks network_mode", "all services share one network, and can only be reached by their service names",
       "use the service names, and list the ports that outside clients need under the key `ports`" },
     { "extra_hosts dns dns_search dns_opt", "containers use their node's name resolution",
@@ -16,18 +16,19 @@ static const struct advice advices[] = {
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add",
       "containers have Docker's default privileges, and no access to their node's devices or namespaces",
-      "run a program that needs more privileges as a workload of the topology standalone" },
+      "if a program needs more privileges, deploy it separately, as a workload with the topology "
+      "`standalone`" },
     { "ulimits shm_size tmpfs pids pids_limit memswap_limit mem_swappiness cpu_shares cpuset oom_score_adj",
       "only CPUs and memory can be limited; a container has 65536 open files, and 64 MB in /dev/shm",
       "check whether the program works with these limits" },
     { "init", "the image's entry point is the first process of a task",
       "if the program needs an init process, start the image's entry point with an init program" },
     { "update_config rollback_config", "tasks are replaced one at a time, and a failed update is rolled back",
-      "set how long each new task is monitored with update.watch_s" },
+      "use the key update.watch_s to set how long each new task is monitored" },
     { "mode endpoint_mode",
       "a service runs continuously, and its ports are published only on nodes that run one of "
       "its tasks",
-      "memories services prints the addresses of the nodes that run the service" },
+      "`memories services` prints the addresses of the nodes that run the service" },
     { "platform pull_policy", "a node pulls the image for its own architecture when a task starts",
       "choose the machines under the key `node_specs`, and give each version of the image its own tag" },
     { 0 },
@@ -58,7 +59,7 @@ static void carry_image(struct import_service *service)
         import_note(import, import_format(import, "%s.build", service->key),
                     "build the image; then push it and set `image` to its name, or `docker save` it and set "
                     "`image_archive` to the file",
-                    "memories builds no images for the topology swarmed");
+                    "memories does not build images for the topology swarmed");
 }
 
 static bool add_port(struct import_service *service, const struct import_port *port)
@@ -77,8 +78,8 @@ static void hold_back(struct import_service *service)
     struct import *import = service->import;
     import_check(import, json_set_int(service->to, "replicas", 0));
     import_note(import, service->key,
-                "run the service's command with memories exec, or at the start of a service that "
-                "depends on it",
+                "run the service's command with `memories exec`, or at the start of a service that depends "
+                "on it",
                 "the service is imported with no replicas: it is meant to run once, but a swarm restarts a task that "
                 "exits");
 }

@@ -15,7 +15,8 @@ bool swarm_takes_size(struct import *import, const char *key, const char *what, 
         return true;
 
     import_note(import, key, "put the file into the image",
-                "%s is not imported: it has %lld bytes, and Docker accepts 1 to %d", what, bytes, FILE_BYTES_MAX);
+                "%s is not imported: it has %lld bytes, and Docker only accepts sizes from 1 to %d bytes", what, bytes,
+                FILE_BYTES_MAX);
     return false;
 }
 

@@ -88,7 +88,8 @@ static void carry_constraints(struct import_service *service)
         if (!role && !is_about_platform(text)) {
             import_note(import, import_format(import, "%s.deploy.placement.constraints[%zu]", service->key, i),
                         "set placement.node; or label the nodes, and add the constraint under placement.constraints",
-                        "not imported: the nodes of a new swarm have different names, and no labels");
+                        "not imported: the constraint can't match, because the nodes of a new swarm have different "
+                        "names, and no labels");
             continue;
         }
         json_object *placement = json_ensure_object(service->to, "placement");
@@ -115,7 +116,8 @@ static int64_t place(struct import_service *service, int64_t replicas, const cha
         return replicas;
     if (replicas > room) {
         import_note(import, key, "to run more replicas, publish the port through a proxy in front of the service",
-                    "the number of replicas is lowered to %lld: each task needs its own node for its port%s",
+                    "the number of replicas is lowered to %lld: each replica needs a separate node to publish "
+                    "its port%s",
                     (long long)room, has_volumes ? ", and the volumes are on a single node" : "");
         replicas = room;
     }

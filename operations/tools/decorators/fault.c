@@ -35,14 +35,15 @@ static const char *take_parts(struct fault_request *request, char *parts)
     request->code = code_of(name);
     request->after = parts;
     if (!slot || slot->shape == INVOCATION_CLOSE)
-        return "the second part is not a slot that can fail; a slot is a plugin callback, such as create, read or "
-               "plan (memories/plugin.h)";
+        return "in the fault specification, the second part is not a slot that can fail; a slot is a plugin "
+               "callback, such as create, read or plan (memories/plugin.h)";
     if (*number < '0' || *number > '9' || *end || !request->number)
-        return "the third part is not a positive number";
+        return "in the fault specification, the third part is not a positive number";
     if (!request->code)
-        return "the last part is not an error: failed, denied, transient, … (memories/plugin.h)";
+        return "in the fault specification, the last part is not an error name such as failed, denied or "
+               "transient (see memories/plugin.h)";
     if (parts && strcmp(parts, "after"))
-        return "only \":after\" may follow the error";
+        return "only \":after\" may follow the error name in a fault specification";
     return parts && slot->shape != INVOCATION_BATCH
                ? "\":after\" is only valid for slots that receive batches (plugin callbacks that "
                  "handle several operations at once)"
@@ -86,7 +87,8 @@ static int32_t fail_call(const struct fault_request *request, struct memories_ca
     AUTO_FREE char *message =
         text_format("%s number %lu of %s %s was made to fail (%s)", request->slot, request->number,
                     plugin_kind_name(call->plugin->kind), call->plugin->name, memories_code_name(request->code));
-    AUTO_FREE char *hint = text_format("the fault %s was requested", request->text);
+    AUTO_FREE char *hint =
+        text_format("this failure was injected on purpose, because the fault %s was requested", request->text);
     const struct memories_error_detail detail = {
         .size = sizeof detail, .code = request->code, .message = message, .hint = hint
     };

@@ -221,8 +221,8 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     else if (!rules_hold(project,
                          project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", label)))
         project_ask(project, file,
-                    "no variable points to %s; make sure that the application connects to it at the "
-                    "host %s",
+                    "no variable points to %s; make sure that the application connects to that service at the "
+                    "host name %s",
                     name, label);
 }
 
@@ -255,7 +255,8 @@ static void ask_for_premises(const struct carrier *carrier, const char *store, c
         else if (store && rules_match(project, line, "^\\w*BUCKET(_NAME)?=."))
             premise = project_format(project, "a bucket in %s, which init does not create", store);
         else if (!store && rules_match(project, key, "{database_part}") && !json_says(variable, "value", "app"))
-            premise = "a database role or name other than app, which the node provides";
+            premise = "a database role or name other than app; the node only provides the role and database named "
+                      "app";
 
         if (premise)
             topics_add(project, TOPIC_STORE, carrier->compose->file, key, premise);

@@ -163,14 +163,14 @@ void carrier_ask_for_rest(const struct carrier *carrier, const char *name, json_
     for (const char *const *key = keys; *key; key++) {
         if (json_get(service, *key))
             project_ask(project, compose->file,
-                        "`%s` of %s is not imported; check whether the service works without it", *key, name);
+                        "the key `%s` of %s is not imported; check whether the service works without it", *key, name);
     }
 
     const char *written = json_object_get_string(json_get(service, "environment")) ?: "";
     if (json_get(service, "secrets") && !strstr(written, "_FILE"))
         project_ask(project, compose->file,
-                    "`secrets` of %s is not imported; pass the secrets to the service as "
-                    "\"secret:NAME\" in variables",
+                    "the key `secrets` of the service %s is not imported; pass each secret to the service in a "
+                    "variable with the value \"secret:NAME\"",
                     name);
 
     const char *file = composition_env_file(project, compose, service);
@@ -211,8 +211,8 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
 
     if (rules_match(project, image, "{proxy_image}") && shares_files(carrier, service))
         project_ask(project, compose->file,
-                    "%s is left out, but it served files of the application; make sure that the application serves "
-                    "these files, or add %s to `services` as web",
+                    "%s is left out, but it served files of the application; make sure that the application "
+                    "serves these files, or add %s to `services` under the name `web`",
                     name, name);
     else if (rules_match(project, image, "{proxy_image}"))
         project_say(project, compose->file, "%s is left out; the node's gateway replaces it", name);
@@ -233,8 +233,10 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
 
     if (rules_match(project, image, "{tool_image}")) {
         json_each_string(references, key) {
-            project_ask(project, compose->file, "the variable %s pointed to %s; set the variable to a real server", key,
-                        name);
+            project_ask(project, compose->file,
+                        "the variable %s pointed to %s, a development tool that is not deployed; set the variable to "
+                        "a real server",
+                        key, name);
             json_object_object_del(carrier->variables, key);
         }
     }
@@ -320,13 +322,14 @@ static void carry_process(const struct carrier *carrier, const char *name, json_
             return;
         }
         project->no_memory |= json_set(project->workload, "release", json_ref(command)) != 0;
-        project_say(project, file, "%s is used as `release`, which runs before each new version starts", name);
+        project_say(project, file, "the command of %s is used as `release`, which runs before each new version starts",
+                    name);
         return;
     }
 
     if (!is_main) {
         carry_own_variables(carrier, name, from, to);
-        project_say(project, file, "%s is a service in the same image", name);
+        project_say(project, file, "%s is imported as a service that uses the same image as the application", name);
     }
     if (is_main && !json_first_entry(to))
         return;

@@ -140,18 +140,19 @@ static const char *find_development_sign(struct project *project, const struct d
 
     if (rules_match(project, command, "{development}|(^| )(air|dev)( |$)|sleep infinity|tail -f /dev/null") ||
         (runs_start && rules_hold(project, "package.json#scripts.start ~ {development}")))
-        return "it starts a development server";
+        return "the Dockerfile starts a development server";
     if (rules_match(project, dockerfile->file, "{development_name}"))
-        return "its name says that it is for development";
+        return "the Dockerfile's name says that it is for development";
     json_each_member(dockerfile->environment, name, value) {
         if (rules_match(project, name, "^(NODE|RAILS|RACK|FLASK|APP|MIX)_ENV$") &&
             rules_match(project, json_object_get_string(value), "^(dev|development|local|test)$"))
-            return project_format(project, "it sets %s for development", name);
+            return project_format(project, "the Dockerfile sets %s to a value for development", name);
     }
     if (declared->compose.is_for_development && !json_has_string(dockerfile->sources, ".") &&
         text_equals(declared->compose.dockerfile, dockerfile->file) &&
         !rules_match(project, syntax_join(project, dockerfile->sources, "\n", SIZE_MAX), "^(src|app)$"))
-        return project_format(project, "it does not contain the source code, which %s mounts", declared->compose.file);
+        return project_format(project, "the image does not contain the source code, which %s mounts",
+                              declared->compose.file);
     return NULL;
 }
 
@@ -190,7 +191,7 @@ static const char *find_flaw(struct project *project, const struct declared *dec
 
     *flaw = "stage";
     if (has_side_stage(project, dockerfile))
-        return project_format(project, "its last stage, %s, is not a production stage", dockerfile->stage);
+        return project_format(project, "the Dockerfile's last stage, %s, is not a production stage", dockerfile->stage);
 
     *flaw = "development";
     const char *sign = find_development_sign(project, declared);
@@ -203,15 +204,16 @@ static const char *find_flaw(struct project *project, const struct declared *dec
         !json_get(json_get(declared->processes, "services"), "web"))
         return "it starts nothing";
     if (rules_match(project, command, "litefs"))
-        return "it starts LiteFS, which needs FUSE";
+        return "the Dockerfile starts LiteFS, which needs FUSE";
 
     const char *folder = syntax_folder(project, dockerfile->file);
     const char *missing = list_missing_sources(project, dockerfile, "");
     if (missing && !list_missing_sources(project, dockerfile, folder))
-        return project_format(project, "its context is %s, not this directory", folder);
+        return project_format(project, "the Dockerfile's build context is %s, not this directory", folder);
 
     *flaw = "artefact";
-    return missing ? project_format(project, "it copies %s, which must be built beforehand", missing) : NULL;
+    return missing ? project_format(project, "the Dockerfile copies %s, which must be built beforehand", missing)
+                   : NULL;
 }
 
 /* The first one without a flaw, or else the first. */
@@ -331,7 +333,9 @@ void guess_declarations(struct project *project)
 
     if (file && (!rules_match(project, file, "^{path}$") || *file == '/' ||
                  !(is_compose ? declared->compose.main : declared->dockerfile.file)))
-        project_fail(project, "give language, image, or the path of such a file within the application's directory",
+        project_fail(project,
+                     "specify \"language\", \"image\", or the path of a Dockerfile or Compose file within the "
+                     "application's directory",
                      "\"%s\" is not a Dockerfile, or a Compose file with the application's service", use);
 
     project_state(project, "choice", file && !is_compose ? "dockerfile" : use);

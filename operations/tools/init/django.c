@@ -95,7 +95,7 @@ static void drop_collectstatic(struct project *project)
 
     const char *shorter = project_format(project, "%.*s%s", (int)(start - web), web, end + strspn(end, "&; "));
     project->no_memory |= json_set_string(services, "web", shorter) != 0;
-    project_say(project, "Procfile", "the service web does not run collectstatic, because the build does");
+    project_say(project, "Procfile", "the service `web` does not run collectstatic, because the build already runs it");
 }
 
 static void add_settings(struct project *project, const char *module)

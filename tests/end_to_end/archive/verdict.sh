@@ -42,4 +42,4 @@ echo "$out" | lacks "which this deployment uses"
 expect 0 memories deploy --from "$archive.notes" --name copy
 expect 0 memories update user --set 'uses=[copy]'
 expect 0 memories status user
-contains "$out" "which this deployment uses: not confirmed to be in $archive.notes"
+contains "$out" "which this deployment uses: the last backup is not confirmed to be in $archive.notes"

@@ -51,7 +51,7 @@ rm "$node/run/commands.json" # as an earlier version has left its nodes
 expect 0 memories restart work
 has_said ""
 expect 0 memories plan work --set "workload.commands=[$(say one), $(say new), $(say three)]"
-contains "$out" "workload.commands[1]: it and the commands after it run before the services start"
+contains "$out" "workload.commands[1]: this command and the commands after it run before the services start"
 change "workload.commands=[$(say one), $(say new), $(say three)]"
 has_said "new three"
 expect 0 memories restart work
@@ -66,7 +66,7 @@ has_said "bad new three"
 expect 1 memories update work --set "workload.commands=[$(say one), [sh, -c, 'echo half >>said; exit 3']]"
 has_said "half new three"
 change 'workload.commands=[]'
-contains "$err" "workload.commands: what they have done stays"
+contains "$err" "workload.commands: the effects of the removed commands are not undone"
 has_said ""
 
 # ---- Files, services, ports and packages come, change and go ----

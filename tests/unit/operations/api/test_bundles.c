@@ -357,7 +357,7 @@ START_TEST(links_that_need_this_machine_are_named)
     AUTO_CONFIG memories_config *config = load("fake_directory: app");
     ck_assert_int_eq(memories_validate(context, config, NULL, NULL), 0);
     AUTO_FREE char *events = buffer_take(&said);
-    ck_assert_ptr_nonnull(strstr(events, "symbolic links are shipped unchanged, and 2 in "));
+    ck_assert_ptr_nonnull(strstr(events, "symbolic links are shipped unchanged, and 2 of the links in "));
     ck_assert_ptr_nonnull(strstr(events, "such as lib/outside -> x/../../..\n"));
 }
 END_TEST

@@ -310,7 +310,7 @@ static const struct {
     { WEB("user: '${T_UNSET:?}'"), "", "the variable T_UNSET needs a value" },
     { WEB("user: '${A'"), "", "a ${ is not closed" },
     { WEB("user: '${A/b/c}'"), "", "the text after ${A is not valid Compose variable syntax" },
-    { WEB("extends: web"), "", "service web extends itself, or too many other services" },
+    { WEB("extends: web"), "", "service web extends itself, or its chain of `extends` is too long" },
     { WEB("extends: a"), "", "there is no service a" },
     { WEB(""), "A='b\n", "a quotation mark is not closed" },
     { WEB(""), "a b\n", "a line is not a variable assignment" },
@@ -318,7 +318,7 @@ static const struct {
     { WEB(""),
       "A=0123456789\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\n"
       "A=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\n",
-      "variables, their files and `extends` add more than 4194304 bytes of text" },
+      "expanding variables, environment files and `extends` adds more than 4194304 bytes of text" },
 };
 
 START_TEST(wrong_files_are_refused)
