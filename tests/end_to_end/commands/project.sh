@@ -39,7 +39,9 @@ mkdir -p "../other/My Shop"
 cp memories.yaml "../other/My Shop"
 planned() { memories plan 2>&1 | sed -n 's/^Planning new deployment \(my-shop-[0-9a-f]\{6\}\) .*/\1/p'; }
 name=$(planned)
-different "$(cd "../other/My Shop" && planned)" "$name" "two projects share a deployment"
+other_name=$(cd "../other/My Shop" || exit; planned)
+contains "$other_name" my-shop-
+different "$other_name" "$name" "two projects share a deployment"
 equal "$(planned)" "$name"
 sed -i '1i name: my-shop' memories.yaml
 
