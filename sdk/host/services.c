@@ -226,6 +226,9 @@ int32_t executable_serve(struct memories_call *call, const char *service, json_o
     };
     const struct service *found = ARRAY_FIND(services, ARRAY_COUNT(services), name, service);
     return found ? found->serve(call, argument, answer)
-                 : plugin_fail(call, MEMORIES_INTERNAL, executable_path(), NULL,
-                               "the plugin is defective: the message `%s` belongs to another slot", service);
+                 : plugin_fail(
+                       call, MEMORIES_INTERNAL, executable_path(), NULL,
+                       "the plugin is defective: it sent the message `%s`, which is not allowed in the slot (plugin "
+                       "function) that is running",
+                       service);
 }

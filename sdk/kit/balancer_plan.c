@@ -166,7 +166,8 @@ static int32_t check_for_primary(const struct spec *spec, json_object *asked, co
     const char *hint =
         plugin_format(spec->call, "choose another port: {port: %d, to: %d}", offer->primary->direct_port, offer->port);
     return plugin_fail(spec->call, MEMORIES_INVALID, where, hint,
-                       "this provider's load balancer listens on the nodes, where the replicas already use port %d",
+                       "this provider's load balancer runs on the nodes themselves, so it can't listen on port %d, "
+                       "which the replicas already use",
                        offer->port);
 }
 
@@ -177,8 +178,8 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     int port = outer_port(asked);
     if (belongs_to_sites(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "remove the entry, because the ports of HTTPS sites are forwarded without an entry in "
-                           "this list, or choose another port",
+                           "remove the entry (the ports of HTTPS sites are forwarded automatically), or choose another "
+                           "port",
                            "port %d belongs to %s", port, sites_where(planner->spec));
     if (!offer)
         return balancer_refuse_port(call, planner->options, where, inner_port(asked));
@@ -192,8 +193,8 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
                            "the ports %d to %d are reserved for memories", first, last);
     if (port != offer->port && balancer_find_offer(planner->options, port) && !balancer_takes(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another port",
-                           "port %d can't be forwarded to port %d, because another program already uses the first "
-                           "port on the nodes",
+                           "port %d can't be forwarded to port %d, because another program on the nodes already uses "
+                           "the first of these two ports",
                            port, offer->port);
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
         return plugin_fail(call, MEMORIES_INVALID, WHERE,
@@ -379,10 +380,13 @@ static int32_t check_site_sources(struct spec *spec, json_object *sources)
     for (size_t i = 1; i < json_count(sites_of(spec->document)); i++) {
         AUTO_JSON json_object *own = find_sources(spec, SITE_HTTPS_PORT, target_of_site(spec, i));
         if (!spec->failed && !(json_has_strings(own, sources) && json_has_strings(sources, own)))
-            return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.security.rules",
-                               "add a firewall rule for port 443 that specifies who may reach all sites",
-                               "the ports %d and %d are open to different sources, but their sites share port 443",
-                               target_of_site(spec, 0), target_of_site(spec, i));
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, "config.network.security.rules",
+                "add a firewall rule for port 443 that lists the source addresses that may reach all of the "
+                "sites",
+                "the firewall opens the ports %d and %d to different sources, but the sites that route to "
+                "these ports share port 443",
+                target_of_site(spec, 0), target_of_site(spec, i));
     }
     return MEMORIES_OK;
 }
@@ -456,8 +460,9 @@ static int32_t add_unlisted_port(struct planner *planner, const struct balancer_
         return MEMORIES_OK;
     if (has_site && !offer->is_server)
         spec_warn(spec,
-                  "the load balancer also forwards port %d directly, without TLS, in addition to its site; list the "
-                  "ports to forward in network.load_balancer.ports, or set that key to []",
+                  "the load balancer also forwards port %d directly, without TLS, in addition to serving it as "
+                  "an HTTPS site; list the ports to forward in network.load_balancer.ports, or set that key to "
+                  "[]",
                   offer->port);
     int port = offer->primary && balancer_is_direct(spec) ? offer->primary->direct_port : offer->port;
     AUTO_JSON json_object *asked = json_build(JSON_INT("port", port), JSON_INT("to", offer->port));

@@ -52,7 +52,8 @@ void doctor_add_rights(struct doctor *doctor, struct doctor_rights *rights, cons
         text = count == 1 ? "the required permission is granted"
                           : plugin_format(doctor->call, "all %zu required permissions are granted", count);
     else if (missing_count == count)
-        text = plugin_format(doctor->call, "none of the required permissions is granted; unavailable: %s", use);
+        text = plugin_format(doctor->call,
+                             "none of the required permissions is granted, so the following is unavailable: %s", use);
     else if (list)
         text = plugin_format(doctor->call, "missing: %s (%zu of %zu)", list, missing_count, count);
     doctor_add(doctor, name, missing_count ? status : "ok", text, missing_count ? hint : NULL);

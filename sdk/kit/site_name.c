@@ -62,7 +62,8 @@ static int32_t refuse_list(const struct reading *reading, const char *text)
 
 static int32_t refuse_address(const struct reading *reading)
 {
-    return refuse(reading, EXAMPLE_HINT "; config.network.load_balancer.ports serves a port without a name",
+    return refuse(reading,
+                  EXAMPLE_HINT "; to serve a port without a domain name, use config.network.load_balancer.ports",
                   "it is an IP address");
 }
 

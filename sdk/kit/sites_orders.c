@@ -151,8 +151,8 @@ static void tell_terms(struct spec *spec)
                   "certificate authority",
                   directory_of(spec));
     if (is_public(spec) && json_get_bool(spec->request, "on_this_machine", false))
-        spec_warn(spec, "the deployment's address is reachable only from this machine: a public certificate "
-                        "authority can reach it only if you forward the ports 80 and 443 to it");
+        spec_warn(spec, "the deployment's address is reachable only from this computer: a public certificate "
+                        "authority can reach the deployment only if you forward the ports 80 and 443 to it");
 }
 
 /* ---- The gateways' settings ---- */

@@ -88,11 +88,13 @@ static int32_t check_repetition(const struct reader *reader, json_object *site, 
         if (!json_has_string(json_get(other, "names"), name))
             continue;
         if (json_equal(json_get(other, "path"), json_get(site, "path")))
-            return plugin_fail(call, MEMORIES_INVALID, where,
-                               !i && asked_for(reader->spec, "domain")
-                                   ? "list the name only once: `domain` is shorthand for a site, so remove that key"
-                                   : "list the name only once, or in sites with different paths",
-                               "%s%s is listed twice", name, path ? path : "");
+            return plugin_fail(
+                call, MEMORIES_INVALID, where,
+                !i && asked_for(reader->spec, "domain")
+                    ? "list the name only once: the key `domain` is shorthand for a site with this name, so remove "
+                      "`domain`"
+                    : "list the name only once, or give each site that uses the name a different `path`",
+                "%s%s is listed twice", name, path ? path : "");
         if (!json_equal(json_get(other, "certificate"), json_get(site, "certificate")))
             return plugin_fail(call, MEMORIES_INVALID, where,
                                "give all sites with this name the same `certificate`, or none",
@@ -191,8 +193,8 @@ static int32_t settle_redirects(struct spec *spec)
         const char *name = find_loop(spec, json_get_string(json_at(sites, i % count), "redirect_to"), path ? path : "");
         if (name)
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                               "choose the host name that should serve the content, and list it in a site that has "
-                               "no redirect_to or that redirects to this host name",
+                               "choose the host name that should serve the content, and list it in a site whose "
+                               "`redirect_to` is either absent or set to that same host name",
                                "the redirects form a loop: %s%s redirects back to itself", name, path ? path : "");
     }
     for (size_t i = 0; count--;) /* those that only redirect go to the end */

@@ -56,8 +56,8 @@ static int32_t add_subnets(struct spec *spec, json_object *network, json_object 
     spec->static_ips = json_get_bool(network, "static_ips", spec->public_ip && is_named_in_dns(spec));
     if (spec->static_ips && !spec->public_ip)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.static_ips",
-                           "remove this key: private addresses stay the same without it",
-                           "static addresses require public addresses, but the nodes have none");
+                           "remove this key: the nodes' private addresses do not change, even without it",
+                           "`static_ips` applies only to public addresses, but the nodes have no public addresses");
     const char *name = json_get_string(network, "subnet_name");
     name = name ? name
                 : plugin_short_name(spec->call, plugin_format(spec->call, "%s-subnet", network_name), NAME_LENGTH_MAX);

@@ -134,7 +134,8 @@ static int require_slot(const struct plugin *plugin, const char *name, memories_
         return 0;
 
     if (driver_is(plugin))
-        return error_with_hint(error, MEMORIES_INVALID, "use create, list, delete or power",
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "use one of the functions `create`, `list`, `delete` or `power`",
                                "%s has no function \"%s\"", plugin->name, name);
 
     AUTO_JSON json_object *names = json_object_new_array();
@@ -327,7 +328,7 @@ int tool_call(const struct tool_request *request)
     if (!file) {
         memories_error *error = NULL;
         error_set_errno(&error, errno, "can't call %s", request->arguments[0]);
-        error_hint(&error, "call requires the path of a plugin file; `memories-plugin doctor NAME` shows the path");
+        error_hint(&error, "`call` requires the path of a plugin file; `memories-plugin doctor NAME` shows the path");
         return tool_report(request, error);
     }
 

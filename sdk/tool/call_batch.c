@@ -161,7 +161,7 @@ int caller_find_outputs(struct caller *caller, const char *key, json_object **ou
 static int refuse_key(const struct caller *caller, const char *key, memories_error **error)
 {
     AUTO_FREE char *keys = json_join(caller->resources, "key", ", ", SIZE_MAX);
-    error_set(error, MEMORIES_INVALID, "`lower` returns no resource with the key \"%s\"", key);
+    error_set(error, MEMORIES_INVALID, "the plugin's slot `lower` returns no resource with the key \"%s\"", key);
     error_hint(error, "give the operation's `type` too, or use one of these keys: %s", keys ? keys : "");
     return MEMORIES_INVALID;
 }
@@ -174,10 +174,11 @@ static int add_outputs(struct caller *caller, json_object *operation, memories_e
         return MEMORIES_FAILED;
 
     if (!outputs && !text_equals(caller->slot, "destroy"))
-        return error_with_hint(error, MEMORIES_NOT_FOUND,
-                               "call create first, with the same --state-dir, or add the resource's `outputs` to the "
-                               "request",
-                               "slot %s requires the outputs of %s, which does not exist", caller->slot, key);
+        return error_with_hint(
+            error, MEMORIES_NOT_FOUND,
+            "call the slot `create` first, with the same --state-dir, or add the resource's `outputs` to "
+            "the request",
+            "slot %s requires the outputs of the resource %s, which does not exist", caller->slot, key);
     return json_set_optional_ref(operation, "outputs", outputs) ? error_no_memory(error) : 0;
 }
 
@@ -202,7 +203,7 @@ static int complete_from_resource(struct caller *caller, json_object *operation,
         return error_with_hint(error, MEMORIES_NOT_FOUND,
                                "create that resource first, with the same --state-dir, or add the `inputs` to the "
                                "request",
-                               "the inputs of %s refer to %s, which has no outputs", key, absent);
+                               "the inputs of %s refer to the resource %s, which has no outputs", key, absent);
 
     if (is_create || text_equals(caller->slot, "read") || json_get(operation, "outputs"))
         return 0;

@@ -116,7 +116,7 @@ static json_object *choose_again(struct caller *caller, memories_error **error)
     AUTO_JSON json_object *answer = ask(caller, "prepare", request_with(caller, planned_spec(caller), previous), error);
     json_object *choices = json_get_object(answer, "choices");
     if (!choices) {
-        error_set(error, MEMORIES_INTERNAL, "slot prepare returned no choices");
+        error_set(error, MEMORIES_INTERNAL, "the result of the slot `prepare` has no object `choices`");
         return NULL;
     }
 
@@ -237,7 +237,7 @@ static int add_first_node(struct caller *caller, json_object *request, memories_
         return MEMORIES_FAILED;
     if (!outputs)
         return error_with_hint(error, MEMORIES_NOT_FOUND,
-                               "call create first, or add the field `resource` to the request",
+                               "call the slot `create` first, or add the field `resource` to the request",
                                "slot %s requires a node, but no node exists", caller->slot);
 
     int failed = json_fill(request, JSON_OBJECT("resource", JSON_REF("name", json_get(node, "node")),

@@ -244,11 +244,10 @@ static void examine_file(struct diagnosis *diagnosis)
         examine_object(diagnosis);
     if (!healthy(diagnosis))
         return;
-    examine_in_child(
-        (struct examination){ load, diagnosis, NULL, "the plugin's code",
-                              "the failure is in the plugin's constructors, query function, init or describe; "
-                              "`gdb -ex 'set follow-fork-mode child' --args memories-plugin doctor FILE` shows "
-                              "where" });
+    examine_in_child((struct examination){
+        load, diagnosis, NULL, "the plugin's code",
+        "the failure is in the plugin's constructors, its query function, `init` or `describe`; `gdb "
+        "-ex 'set follow-fork-mode child' --args memories-plugin doctor FILE` shows where" });
     diagnosis->loads = healthy(diagnosis);
 }
 
@@ -301,7 +300,8 @@ static void look_for_misnamed(struct diagnosis *diagnosis, const char *path)
     if (!metadata || strcmp(json_get_string(metadata, "name"), wanted->name) ||
         strcmp(json_get_string(metadata, "kind"), plugin_kind_name(wanted->kind)))
         return;
-    AUTO_FREE char *message = text_format("the plugin is in %s, but it can't be found under that file name", path);
+    AUTO_FREE char *message =
+        text_format("the plugin is in the file %s, but memories can't find it under that file name", path);
     AUTO_FREE char *hint = text_format("rename the file: mv %s %.*s/%s-%s.so", path, (int)(strrchr(path, '/') - path),
                                        path, plugin_kind_name(wanted->kind), wanted->name);
     add_problem(diagnosis, load_failure_name(LOAD_NAME_MISMATCH), message, hint);

@@ -164,7 +164,7 @@ static int too_many_notes(int64_t count, int64_t max_count, struct problem *prob
 {
     problem_set(problem, 409, "too_many",
                 "%" PRId64 " memories match the filter, but max_count is %" PRId64
-                "; check the filter with dry_run, and raise max_count if you want to delete them all",
+                "; check the filter with `dry_run`, and raise `max_count` if you want to delete them all",
                 count, max_count);
     problem->option = "max_count";
     return problem_within(problem, "max_count");
@@ -293,8 +293,10 @@ int api_delete_notes(struct request *request, struct deletion *deletion)
         return status;
     /* 503 would promise that nothing has changed. */
     return problem_set(problem, status == 503 ? 504 : status, problem->code,
-                       "%" PRId64 " memories are deleted, and more may be left; repeat the request: %s", purge.count,
-                       problem->message);
+                       "%" PRId64
+                       " memories are deleted, but the deletion then failed, and more may be left; repeat the "
+                       "request: %s",
+                       purge.count, problem->message);
 }
 
 void api_add_deletion_caveats(struct buffer *answer, const struct deletion *deletion)

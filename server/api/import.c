@@ -45,8 +45,8 @@ static void tally(struct import *import, const struct record *record)
     if (is_renamed && import->policy != EXISTING_BOTH)
         input_warn(input, WARNING_RENAMED,
                    "another note already has this row's numeric id, so both are kept, and this row gets the id "
-                   "\"%.80s\"; to correct notes, edit an export and import it (with defaults: \"1.0\" the row "
-                   "replaces the note)",
+                   "\"%.80s\"; to correct notes, edit an export and import it (with the setting `defaults: "
+                   "\"1.0\"`, the row replaces the note)",
                    record->note.id);
 }
 
@@ -162,7 +162,8 @@ static int store_all(struct import *import, struct problem *problem)
 
     if (status && !import->is_dry_run) /* 504: the log may have taken the transaction that got no answer */
         problem_set(problem, status, problem->code,
-                    "%sthe first %zu of %zu notes are stored, and have replaced %zu; then the import failed: %s",
+                    "%sthe first %zu of %zu notes are stored, and have replaced %zu existing notes; then the "
+                    "import failed: %s",
                     status == 504 ? "at least " : "", import->stored, import->total, import->counts[REPLACED],
                     problem->message);
     return status;

@@ -42,7 +42,8 @@ static int read_number_style(struct request *request, enum bulk_format format, e
     for (*style = NUMBERS_POINT; *style < NUMBER_STYLES; ++*style)
         if (!strcmp(name, names[*style]))
             return 0;
-    return problem_invalid(&request->problem, "numbers", "\"%.60s\" is not valid; use point, comma or text", name);
+    return problem_invalid(&request->problem, "numbers", "\"%.60s\" is not valid; use `point`, `comma` or `text`",
+                           name);
 }
 
 int import_read_options(struct import *import)
@@ -64,20 +65,24 @@ int import_read_options(struct import *import)
     options->has_spaces = request->is_for_all_spaces;
     options->text_name = request_parameter(request, "text");
     if (options->has_spaces && (import->bulk.format != BULK_JSON_LINES || options->text_name))
-        return problem_invalid(&request->problem, "space",
-                               "space=* accepts only an export of all spaces, sent as application/x-ndjson and "
-                               "without text=");
+        return problem_invalid(
+            &request->problem, "space",
+            "space=* accepts only an export of all spaces, sent as application/x-ndjson and without the "
+            "parameter `text`");
 
     options->date_name = request_parameter(request, "date_column");
     options->time_name = request_parameter(request, "time_column");
     if ((options->date_name || options->time_name) && import->bulk.format != BULK_CSV)
-        return problem_invalid(&request->problem, NULL, "only a table has columns; in JSON, name the field \"time\"");
+        return problem_invalid(
+            &request->problem, NULL,
+            "`date_column` and `time_column` apply only to a CSV table; in JSON, put the time in a field "
+            "named \"time\"");
 
     import->id_prefix = text_or_null(request_parameter(request, "id_prefix"));
     while (import->policy < EXISTING_DEFAULT && !text_equals(policy, policy_names[import->policy]))
         import->policy++;
     if (policy && import->policy == EXISTING_DEFAULT)
-        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not valid; use replace, keep or both",
+        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not valid; use `replace`, `keep` or `both`",
                                policy);
     if (text_equals(options->text_name, ""))
         return problem_invalid(&request->problem, "text",

@@ -195,9 +195,9 @@ static int list_notes(struct request *request)
                                                            : BULK_JSON_LINES;
     bool is_bulk = name ? strcmp(name, "json") : bulk_find_format(request_header(request, "Accept"), &format);
     if (request->is_for_all_spaces && (!is_bulk || format != BULK_JSON_LINES || listing.after))
-        return problem_invalid(&request->problem, "space",
-                               "space=* requires an export with f=jsonl, and can't be combined with the "
-                               "parameter after");
+        return problem_invalid(
+            &request->problem, "space",
+            "space=* requires an export with f=jsonl, and can't be combined with the parameter `after`");
 
     return is_bulk ? bulk_export(request, format, &listing, count)
                    : answer_page(request, &listing, request_parameter(request, "limit") && count > LIMIT_MAX);
@@ -205,7 +205,7 @@ static int list_notes(struct request *request)
 
 /* ---- Several notes at once ---- */
 
-#define BULK_HINT "send any number as JSON Lines, with Content-Type: application/x-ndjson"
+#define BULK_HINT "send any number of notes as JSON Lines, with Content-Type: application/x-ndjson"
 
 struct transaction {
     struct change changes[CHANGES_MAX];
@@ -223,7 +223,7 @@ static int read_change(struct json_reader *reader, struct request *request, stru
     for (size_t i = 0; i < transaction->count; i++)
         if (!strcmp(transaction->changes[i].note.id, change->note.id))
             return problem_invalid(&request->problem, "id",
-                                   "memories[%zu] has the same id; include each note only once", i);
+                                   "memories[%zu] has the same id as this note; include each note only once", i);
     return 0;
 }
 
@@ -330,9 +330,9 @@ static int check_deletion(struct request *request, const struct filter *filter)
     if (all && (conditions || strcmp(all, "true")))
         return problem_invalid(&request->problem, "all", "give either all=true or a filter");
     if (!all && !conditions)
-        return problem_invalid(
-            &request->problem, NULL,
-            "nothing is deleted without a filter, such as ?tag.user=ann; ?all=true empties the space");
+        return problem_invalid(&request->problem, NULL,
+                               "nothing is deleted without a filter, such as ?tag.user=ann; to delete all notes in the "
+                               "space, use ?all=true");
     return 0;
 }
 

@@ -13,7 +13,7 @@ static int check_worker(struct request *request)
     const struct api *api = request->context;
     if (!api->relay)
         return problem_set(&request->problem, 404, "model_not_found",
-                           "this server has no models: name one in server.models of the deployment");
+                           "this server has no models: add one to server.models in the deployment's configuration");
     return 0;
 }
 

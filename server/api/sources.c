@@ -38,8 +38,8 @@ static int answer_source(struct request *request)
     if (api->relay)
         return pass_on(request);
     return problem_set(&request->problem, 404, "not_found",
-                       "this server has no sources: name them in server.sources of the deployment, or give the "
-                       "server --worker");
+                       "this server has no sources: add them to server.sources in the deployment's configuration, "
+                       "or start the server with --worker");
 }
 
 const struct route sources_routes[] = {

@@ -10,9 +10,10 @@ int api_accept_filter(struct request *request, struct filter *filter)
     const struct api *api = request->context;
     for (const struct empty_value *empty = filter->empties; empty && api->refuses_empty_filters; empty = empty->next)
         if (empty->kind != EMPTY_ARGUMENT)
-            return problem_invalid(&request->problem, empty->name,
-                                   "this filter value is empty, perhaps because a variable is unset; give it a "
-                                   "value, or leave it out (with defaults: \"1.1\" it only gets a warning)");
+            return problem_invalid(
+                &request->problem, empty->name,
+                "this filter value is empty, perhaps because a variable is unset; give it a value, or leave "
+                "it out (with the setting `defaults: \"1.1\"`, this is only a warning)");
 
     if (!(filter->unknowns = arena_take(&request->arena, 1, sizeof *filter->unknowns)))
         return problem_no_memory(&request->problem);
@@ -39,7 +40,8 @@ static void warn_of_empties(struct warnings *warnings, const struct filter *filt
         api_warn(warnings, "the filter has an empty text for %s; it matches only an empty value. Is a variable unset?",
                  names.message);
     else if (names.status)
-        api_warn(warnings, "the filter has no value for %s; that condition is ignored, and excludes no memory",
+        api_warn(warnings,
+                 "the filter has no value for %s; that condition is ignored, so it does not narrow the results",
                  names.message);
 }
 

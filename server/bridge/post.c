@@ -11,7 +11,7 @@
 #define CONNECT_TIMEOUT_S 10L
 #define TIMEOUT_S 300L
 #define STAND_IN_TIMEOUT_S 8L /* for all but calls of tools; the SDKs give a server up after 60 s */
-#define START_ADVICE "If \"memories status\" shows it stopped, ask the user to run \"memories start\""
+#define START_ADVICE "If \"memories status\" shows the server as stopped, ask the user to run \"memories start\""
 
 static size_t collect(char *bytes, size_t size, size_t count, void *context)
 {
@@ -129,8 +129,9 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
         return problem_set(problem, SERVER_IS_OFF, "refused",
                            "the Memories Server responded with status %ld: %s. " START_ADVICE, status,
                            reason ? reason : "it is not ready");
-    return problem_set(problem, 502, "refused", "the Memories Server responded with status %ld: %s", status,
-                       reason ? reason : "the response is not MCP; check the URL, and that the server has started");
+    return problem_set(
+        problem, 502, "refused", "the Memories Server responded with status %ld: %s", status,
+        reason ? reason : "the response is not an MCP message; check the URL, and check that the server has started");
 }
 
 void post_clear(struct post *post)

@@ -80,10 +80,11 @@ static int find_url(struct target *target, json_object *document, const struct t
 {
     const char *base = variable_of(document, URL_VARIABLE);
     if (!base && document)
-        return problem_set(problem, SERVER_IS_OFF, "no_server",
-                           "no Memories Server of %s is running, so nothing has changed; ask the user to run "
-                           "\"memories start %s\", or to see \"memories status\"",
-                           options->deployment, options->deployment);
+        return problem_set(
+            problem, SERVER_IS_OFF, "no_server",
+            "no Memories Server of %s is running, so nothing has changed; ask the user to run \"memories "
+            "start %s\", or to check \"memories status\"",
+            options->deployment, options->deployment);
     if (!base)
         return problem_invalid(problem, NULL,
                                "name a deployment with --deployment, or set " URL_VARIABLE " and " TOKEN_VARIABLE);

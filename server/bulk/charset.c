@@ -77,8 +77,8 @@ int charset_decode(enum charset *charset, struct input *input, struct arena *are
     int status = convert(arena, text, problem);
     if (!status && !before)
         input_warn(input, WARNING_CHARSET,
-                   "the file is not UTF-8, and is read as Windows-1252; if \"%.80s\" is wrong, "
-                   "save it as CSV UTF-8",
+                   "the file is not UTF-8, and is read as Windows-1252; if \"%.80s\" looks garbled, save the "
+                   "file as CSV UTF-8",
                    *text);
     return status;
 }

@@ -203,7 +203,8 @@ static int write_date(const char *text, struct date *date, const struct input *i
     enum date_order own = DATE_ORDER_UNKNOWN, order = input->options.dates.order;
     if (date_needs_order(text, &own)) {
         if (!order && !own) {
-            problem_invalid(problem, NULL, "the date \"%.60s\" may begin with the day or with the month", text);
+            problem_invalid(problem, NULL,
+                            "the date \"%.60s\" is ambiguous: it may begin with the day or with the month", text);
             return input_ask(input, OPTION_DATES, problem);
         }
         if (order && own && order != own)
@@ -264,7 +265,9 @@ int date_convert(const char *text, struct input *input, struct buffer *time, str
     if (strspn(text, DIGITS) > 4 && !text[strspn(text, DIGITS ".,")])
         return problem_invalid(
             problem, NULL,
-            "%.60s is a number, and may count days or seconds; format the column as dates, such as 2026-05-03", text);
+            "%.60s is a number, not a date, and may count days or seconds; format the column as dates, "
+            "such as 2026-05-03",
+            text);
     bool has_date = take_date(&at, &date);
     if (has_date && !*at)
         return write_date(text, &date, input, time, problem);

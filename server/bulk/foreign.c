@@ -136,8 +136,8 @@ static const char *find_owner(const struct tag_list *owners, const char *name, c
         return owner;
     if (count)
         input_warn(input, WARNING_NO_OWNER,
-                   "an imported relation gets no %s, because the memories have several different values for that "
-                   "field; export the memories for each value separately",
+                   "an imported relation gets no %s, because the imported memories have several different "
+                   "values for that field; make a separate export for each value",
                    name);
     return NULL;
 }
@@ -186,7 +186,8 @@ int loose_note_read(struct json_span record, struct input *input, struct arena *
     if (!may_lack_text && !input->options.text_name && json_value_member(record, problem->where).length &&
         !text_is_listed(problem->where, plain_members)) {
         size_t length = strlen(problem->message);
-        snprintf(problem->message + length, sizeof problem->message - length, "; with text=text it becomes a tag");
+        snprintf(problem->message + length, sizeof problem->message - length,
+                 "; to import this field as a tag, add the parameter text=text");
         problem->option = "text";
     }
     return may_lack_text ? input_ask(input, OPTION_TEXT, problem) : status;
@@ -275,7 +276,7 @@ int entity_read(struct entity *entity, struct json_span record, struct arena *ar
     entity->type = json_member_reader(&members.entityType);
     entity->observations = json_member_reader(&members.observations);
     if (!json_reader_enter(&entity->observations, JSON_KIND_ARRAY))
-        return problem_invalid(problem, "observations", "an entity needs an array of strings here");
+        return problem_invalid(problem, "observations", "an entity's `observations` must be an array of strings");
     entity->has_more = json_reader_item(&entity->observations);
     return entity_next(entity, arena, note, problem);
 }
@@ -288,7 +289,8 @@ int entity_next(struct entity *entity, struct arena *arena, struct note *note, s
         return problem->status;
     /* Each observation repeats them, so long ones would multiply the file's size. */
     if (strlen(name) + strlen(type) > ENTITY_BYTES_MAX)
-        return problem_invalid(problem, "name", "name and entityType are limited to %d bytes; shorten them",
+        return problem_invalid(problem, "name",
+                               "the fields `name` and `entityType` are together limited to %d bytes; shorten them",
                                ENTITY_BYTES_MAX);
     if (entity->has_more && member_read_text(&entity->observations, arena, &observation, problem))
         return problem_within(problem, "observations");

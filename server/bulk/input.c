@@ -9,14 +9,15 @@
 static const struct {
     const char *name, *advice;
 } options[] = {
-    [OPTION_TEXT] = { "text", "text=NAME in the URL names the column or field that contains the text" },
+    [OPTION_TEXT] = { "text", "add text=NAME to the URL to name the column or field that contains the text" },
     [OPTION_DATES] = { "dates", "add dates=dmy or dates=mdy to the URL, or write dates as 2026-05-03" },
     [OPTION_ZONE] = { "zone", "add a time zone to the URL, such as zone=Europe/Vienna, zone=UTC or zone=-07:00" },
-    [OPTION_EXISTING] = { "existing", "existing=keep or existing=both in the URL keeps the stored note, and "
-                                      "dry_run=true previews the import" },
-    [OPTION_MARK] = { "numbers", "numbers=comma or numbers=point in the URL sets the decimal mark, so that range "
+    [OPTION_EXISTING] = { "existing",
+                          "add existing=keep or existing=both to the URL to keep the stored note, or dry_run=true to "
+                          "preview the import" },
+    [OPTION_MARK] = { "numbers", "add numbers=comma or numbers=point to the URL to set the decimal mark, so that range "
                                  "filters work" },
-    [OPTION_NO_NUMBERS] = { "numbers", "numbers=text in the URL keeps cells as they are written" },
+    [OPTION_NO_NUMBERS] = { "numbers", "add numbers=text to the URL to keep cells as they are written" },
 };
 
 static const enum input_option option_of_warning[WARNING_KINDS] = {

@@ -165,7 +165,7 @@ static void borrow_text(struct input *input, struct note *note)
     if (note_check_size(note, &(struct problem){ 0 }))
         note->text = "";
     else if (rank)
-        input_warn(input, WARNING_TEXT_NAME, "the property \"%s\" is used as the text", best->name);
+        input_warn(input, WARNING_TEXT_NAME, "the property \"%s\" is used as the text of the note", best->name);
 }
 
 static struct json_span property_of(struct json_span feature, const char *name)
@@ -209,7 +209,7 @@ static int read_feature(struct json_reader *reader, struct input *input, struct 
     if (input->options.text_name || json_value_kind(property_of(feature, "text")) != JSON_KIND_STRING)
         borrow_text(input, note);
     if (!*note->text)
-        input_warn(input, WARNING_NO_TEXT, "a feature has no text, so no query finds it");
+        input_warn(input, WARNING_NO_TEXT, "a feature has no text, so a text search will not find it");
     return 0;
 }
 
@@ -288,7 +288,7 @@ static int read_foreign(struct json_file *file, enum shape shape, struct input *
                              relation_read(record, &file->scout->owners, input, arena, note, problem));
     int status = mem0_read(record, input, arena, note, problem);
     if (!status && !*note->text)
-        input_warn(input, WARNING_EMPTY_MEMORY, "a memory has no text, so no query finds it");
+        input_warn(input, WARNING_EMPTY_MEMORY, "a memory has no text, so a text search will not find it");
     return status;
 }
 
@@ -318,7 +318,8 @@ static int read_envelope(struct json_file *file, struct input *input, struct pro
         if (telltale && !telltale->value)
             return problem_invalid(problem, telltale->name, "an object can't be both a note and a list of notes");
         if (json_span_is(name, "next") && !file->is_geojson)
-            input_warn(input, WARNING_MORE_PAGES, "the export continues on another page; import that page too");
+            input_warn(input, WARNING_MORE_PAGES,
+                       "this file is only part of an export, which continues on another page; import that page too");
         if (!json_span_is(name, "crs"))
             json_reader_skip(reader, NULL);
         else if (geometry_check_crs(reader, problem))

@@ -135,8 +135,8 @@ static const char *find_hindrance(const struct input *input)
     if (input->options.numbers != NUMBERS_DEFAULT)
         return NULL;
     if (input->is_exported)
-        return "stays a text, because an export is imported unchanged";
-    return input->options.converts_numbers ? NULL : "stays a text, which a range filter can't compare";
+        return "is stored as text, because an export is imported unchanged";
+    return input->options.converts_numbers ? NULL : "is stored as text, which a range filter can't compare";
 }
 
 static void convert_column(struct column_numbers *column, char mark, struct settlement *settlement)
@@ -173,19 +173,20 @@ static void settle_column(struct column_numbers *column, struct settlement *sett
                    "is not a number, so the column stays as it is written, and a range filter can't compare such "
                    "cells");
     else if ((column->code_bytes || is_mostly_text) && style == NUMBERS_DEFAULT)
-        add_remark(&settlement->doubtful, column, &column->local, "may not be meant as a number, and stays a text");
+        add_remark(&settlement->doubtful, column, &column->local,
+                   "may not be meant as a number, and is stored as text");
     else if (mark)
         convert_column(column, mark, settlement);
     else if (counts[CELL_COMMA])
-        add_remark(
-            &settlement->doubtful, column, &examples[CELL_COMMA],
-            SHORT_TEXT(96, "stays a text, because \"%.30s\" uses a different decimal mark", examples[CELL_POINT].text));
+        add_remark(&settlement->doubtful, column, &examples[CELL_COMMA],
+                   SHORT_TEXT(96, "is stored as text, because \"%.30s\" uses a different decimal mark",
+                              examples[CELL_POINT].text));
     else if (is_local)
         add_remark(&settlement->doubtful, column, &column->local,
-                   "may have a decimal mark or a thousands separator, and stays a text");
+                   "may have a decimal mark or a thousands separator, and is stored as text");
     else if (settlement->suggests_commas)
         add_remark(&settlement->doubtful, column, &examples[CELL_AMBIGUOUS],
-                   "is read with a decimal mark, but the mark may be a thousands separator");
+                   "is read as a decimal number, but its separator may be a thousands separator");
 }
 
 static void warn(struct input *input, enum warning kind, const struct remark *remark)

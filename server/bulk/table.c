@@ -11,7 +11,7 @@
 #include "server/notes/place.h"
 
 #define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
-#define AXES_ADVICE "if they are not coordinates, name them tag.X and tag.Y"
+#define AXES_ADVICE "if the columns X and Y are not coordinates, name them tag.X and tag.Y"
 
 /* ---- Rows ---- */
 
@@ -99,7 +99,7 @@ static int read_header(struct table *table, struct input *input, struct problem 
     input->is_exported = has_header_of_export(table);
     const struct column *text = table->by_role[COLUMN_TEXT];
     if (text && text->meaning.rank)
-        input_warn(input, WARNING_TEXT_NAME, "the column \"%s\" is used as the text", text->name);
+        input_warn(input, WARNING_TEXT_NAME, "the column \"%s\" is used as the text of the notes", text->name);
     return 0;
 }
 
@@ -235,8 +235,8 @@ static int add_time(const struct table *table, const struct csv_row *row, struct
         return problem_invalid(problem, table->by_role[COLUMN_DATE]->name,
                                "the time of day \"%.60s\" needs a date; give both or neither", time);
     if (is_clock && !date)
-        input_warn(input, WARNING_YEAR, "\"%.60s\" is read as a year; a time of day also requires a column \"date\"",
-                   time);
+        input_warn(input, WARNING_YEAR,
+                   "\"%.60s\" is read as a year; to have it read as a time of day, add a column \"date\"", time);
     if (time && date && !is_clock)
         buffer_add_string(draft_tag(draft, table->by_role[COLUMN_DATE]->name), date);
     else if (time && date && !(time = joined = text_format("%s %s", date, time)))
@@ -296,7 +296,7 @@ static int add_point(const struct table *table, const struct csv_row *row, struc
         return 0;
     if (!longitude || !latitude)
         return problem_invalid(problem, longitude ? "lat" : "lon",
-                               "a place needs both lon and lat; give both or neither");
+                               "a place needs both `lon` and `lat`; give both or neither");
     bool is_assumed = table->by_role[COLUMN_LONGITUDE]->meaning.role == COLUMN_X;
     struct buffer *json = draft_member(draft, "place");
     buffer_add(json, TABLE_POINT_BEGINNING);
@@ -347,7 +347,9 @@ static int add_geometry(const struct column *column, const char *text, struct in
     }
     if (!draft->has_place && column->meaning.role == COLUMN_GEOMETRY)
         input_warn(input, WARNING_GEOMETRY,
-                   "\"%.40s\" becomes a tag: a place must be GeoJSON, or WKT in WGS 84 without curves", text);
+                   "\"%.40s\" becomes a tag instead of a place, because a place must be GeoJSON, or WKT in WGS "
+                   "84 without curves",
+                   text);
     add_tag(draft, column->name, text);
     return 0;
 }
@@ -374,7 +376,8 @@ static int add_cell(const struct column *column, const char *text, struct input 
             return 0;
         }
         input_warn(input, WARNING_VECTOR,
-                   "\"%.40s\" becomes a tag: a vector must be a JSON array, such as [0.1, -0.5], and not all zero",
+                   "\"%.40s\" becomes a tag instead of a vector, because a vector must be a JSON array, such as "
+                   "[0.1, -0.5], and not all zero",
                    text);
         add_tag(draft, column->name, text);
         return 0;
@@ -414,10 +417,11 @@ static int add_cells(const struct table *table, const struct csv_row *row, struc
         if (is_blank(text) || is_row_number)
             continue;
         if (!column)
-            return problem_invalid(problem, NULL,
-                                   "column %zu has \"%.60s\", but no name in the header; name it, or "
-                                   "put quotes around a cell that contains the separator",
-                                   i + 1, text);
+            return problem_invalid(
+                problem, NULL,
+                "column %zu contains \"%.60s\", but has no name in the header; name the column, or put "
+                "quotes around a cell that contains the separator",
+                i + 1, text);
         if (add_cell(column, text, input, draft, problem))
             return problem_within(problem, "%s", column->name);
         has_text |= is_text;

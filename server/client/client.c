@@ -68,10 +68,11 @@ static int prepare(struct client *client, const char *address, const char *heade
     if (is_path && !take_path(client, address))
         return problem_invalid(problem, NULL, "the path of the socket for %s is too long: %s", client->name, address);
     if (!is_path && !take_endpoint(client, address))
-        return problem_invalid(problem, NULL,
-                               "can't reach %s at \"%s\": expected ADDRESS:PORT, such as 127.0.0.1:8000; "
-                               "other machines are reached by TLS, with --gateway and --authority",
-                               client->name, address);
+        return problem_invalid(
+            problem, NULL,
+            "can't reach %s at \"%s\": expected ADDRESS:PORT, such as 127.0.0.1:8000; to reach another "
+            "machine, use TLS with --gateway and --authority",
+            client->name, address);
     buffer_printf(&client->headers, "Host: %s\r\n%s", is_path ? "localhost" : address, headers);
     if (client->headers.failed)
         return problem_no_memory(problem);
@@ -267,7 +268,7 @@ static int receive_reply(struct client *client, struct call *call, bool is_strea
             return status;
     }
     if (reply->is_unsent)
-        return unsent(client, "the gateway can't connect to it, or does not trust its certificate", problem);
+        return unsent(client, "the gateway can't connect to that server, or does not trust its certificate", problem);
     return 0;
 }
 

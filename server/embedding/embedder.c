@@ -54,7 +54,9 @@ static void pause_until(struct embedder *embedder, int64_t until_ms)
 static void change_model(struct embedder *embedder, const struct model *model)
 {
     if (*model->name)
-        fprintf(stderr, "memories-server: embedding notes with the vector identifier \"%s\" of the model %s\n",
+        fprintf(stderr,
+                "memories-server: embedding notes; the vectors get the identifier \"%s\" and come from the "
+                "model %s\n",
                 model->mark, model->name);
     else
         fprintf(stderr, "memories-server: notes are no longer embedded: the worker has no model for embeddings\n");

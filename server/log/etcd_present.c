@@ -107,7 +107,8 @@ int etcd_check_past(struct etcd *etcd, const struct checkpoint *seen, int64_t se
                     const struct etcd_present *present, struct problem *problem)
 {
     if (!text_begins_with(seen->history, SHORT_TEXT(HISTORY_BYTES, HISTORY_OF_CLUSTER, present->cluster)))
-        return problem_set(problem, 410, "gone", "etcd is now a different cluster than before");
+        return problem_set(problem, 410, "gone",
+                           "etcd is now a different cluster than the one that this server loaded its notes from");
     if (present->revision < seen->revision || (present->head_revision && present->head_revision < seen_head_revision) ||
         store_is_forked(etcd->follower.log.store))
         return problem_set(problem, 410, ETCD_GONE_BACK, "etcd has been rolled back to an earlier state");

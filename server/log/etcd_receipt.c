@@ -69,7 +69,8 @@ int etcd_find_receipt(struct etcd *etcd, struct etcd_receipt *receipt, int64_t l
             return problem->status;
         const char *value = etcd_get_bytes(pair, "value", &arena, &(size_t){ 0 });
         if (!value)
-            return problem_set(problem, 504, "outcome_unknown", "can't read the transaction's receipt from etcd");
+            return problem_set(problem, 504, "outcome_unknown",
+                               "can't read the transaction's receipt (the record of whether it was applied) from etcd");
         *revision = etcd_get_number(pair, "mod_revision");
         if (!strcmp(value, receipt->value))
             return 0;

@@ -160,7 +160,8 @@ int follower_check_copy(struct follower *follower, struct problem *problem)
     if (!*follower_reached(follower).history || !store_lacks_supplements(follower->log.store))
         return 0;
     return problem_set(problem, 410, LOG_FORGOTTEN,
-                       "an earlier release copied the notes without their created and updated times");
+                       "this server's copy of the notes was made by an earlier release, and lacks the notes' "
+                       "`created` and `updated` times");
 }
 
 int follower_begin_load(struct follower *follower, struct problem *problem)

@@ -107,8 +107,8 @@ int log_is_behind(int64_t needed, int64_t reached, struct problem *problem)
 
 int log_outcome_is_unknown(struct problem *problem)
 {
-    return problem_set(
-        problem, 504, "outcome_unknown",
-        "the change may or may not have been made; read the note, or write it again with the same id: %s",
-        problem->message);
+    return problem_set(problem, 504, "outcome_unknown",
+                       "the change may or may not have been made; read the note to check, or write it again with "
+                       "the same id: %s",
+                       problem->message);
 }

@@ -62,8 +62,8 @@ static int take_error(const struct reply *reply, struct problem *problem)
         return take_gap(reply, code, problem);
     if (status == 401 || status == 403)
         return problem_set(problem, 503, "unavailable",
-                           "the primary rejects this replica's token (%d); the token needs the right `replicate` in "
-                           "all spaces",
+                           "the primary rejects this replica's token (%d); the token needs the permission `replicate` "
+                           "in all spaces",
                            status);
     bool is_about_notes = status == 400 || status == 404 || status == 412 || status == 413;
     if (message && (is_about_notes || status == 507)) {

@@ -127,7 +127,7 @@ static int clear_place(const struct layout *layout, struct problem *problem)
     if (!rmdir(layout->store) || errno == ENOENT)
         return 0;
     snprintf(aside, sizeof aside, "%s.aside-%lld", layout->store, (long long)time(NULL));
-    fprintf(stderr, "memories-server: setting %s aside as %s\n", layout->store, aside);
+    fprintf(stderr, "memories-server: setting %s aside by renaming it to %s\n", layout->store, aside);
     return move(layout, layout->store, aside, problem);
 }
 

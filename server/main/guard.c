@@ -81,7 +81,10 @@ static void rescue(struct guard *guard)
     struct problem problem;
     bool is_new;
     if (data_rescue(api->data, api->store, &is_new, &problem)) {
-        fprintf(stderr, "memories-server: the files of the notes are gone, and can't be saved: %s\n", problem.message);
+        fprintf(stderr,
+                "memories-server: the files of the notes are gone, and the server can't save a rescue copy "
+                "of the notes: %s\n",
+                problem.message);
         guard->next_rescue_ms = clock_monotonic_ms() + RESCUE_RETRY_MS;
     } else if (is_new) {
         fprintf(stderr,

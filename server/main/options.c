@@ -133,14 +133,15 @@ static void check_combinations(const struct options *options)
         { options->output && !options->snapshot && !options->drop_snapshot,
           "--output needs --snapshot or --drop-snapshot" },
         { (options->expect_notes || options->witness) && (!options->data || options_upstream(options)),
-          "--expect-notes and --witness are for a primary: they need --data, and can't be combined with --primary or "
-          "--etcd" },
+          "--expect-notes and --witness are for a primary server: they need --data, and can't be "
+          "combined with --primary or --etcd" },
         { options->count && !options->data, "--count needs --data" },
         { options->digests && !options->tokens, "--digests needs --tokens" },
         { options->primary && options->etcd, "--primary and --etcd are mutually exclusive" },
         { !options->primary != !options->primary_token, "--primary and --primary-token must be given together" },
         { is_front && (options_upstream(options) || options->data),
-          "--gateway-for stores no notes: it can't be combined with --data, --primary or --etcd" },
+          "a server with --gateway-for stores no notes, so that option can't be combined with --data, "
+          "--primary or --etcd" },
         { options->health_path && !is_front, "--health-path needs --gateway-for" },
         { (options->certificate || options->site_certificate) && !has_gateway, "a certificate needs --gateway" },
         { (options->rate || options->write_rate) && !has_gateway, "--rate and --write-rate need --gateway" },
@@ -148,18 +149,19 @@ static void check_combinations(const struct options *options)
         { options->proxy_port && options->proxy_port == options->port, "--proxy-port and --port have to differ" },
         { options->key && !options->certificate, "--key needs --certificate" },
         { options->authority && !(options->gateway && options_upstream(options)),
-          "--authority needs --gateway, and --primary or --etcd" },
+          "--authority needs --gateway, and also either --primary or --etcd" },
         { (options->upstream_name || options->client_certificate) && !options->authority,
           "--upstream-name and --client-certificate need --authority" },
         { options->client_key && !options->client_certificate, "--client-key needs --client-certificate" },
         { !options->worker != !options->worker_token, "--worker and --worker-token must be given together" },
-        { options->worker && is_front, "--gateway-for stores no notes: it can't be combined with --worker" },
+        { options->worker && is_front,
+          "a server with --gateway-for stores no notes, so that option can't be combined with --worker" },
         { options->worker_authority && !(options->gateway && options->worker),
           "--worker-authority needs --gateway and --worker" },
         { ingress->file && (has_gateway || options->data || options->tokens || options_upstream(options) ||
                             options->worker || options->hold_s),
-          "--ingress is only a gateway: it can't be combined with options for notes, tokens or replicas, or with "
-          "--gateway" },
+          "with --ingress the server is only a gateway, so that option can't be combined with options "
+          "for notes, tokens or replicas, or with --gateway" },
         { !ingress->file &&
               (ingress->control || ingress->drain_s != NOT_GIVEN || ingress->drains_on_stop || ingress->proxy_from),
           "--control, --drain, --drain-on-stop and --proxy-from need --ingress" },
@@ -181,8 +183,8 @@ static void check_worker(const struct options *options)
 {
     struct endpoint worker = check_endpoint("--worker", options->worker);
     if (!options->worker_authority && !endpoint_is_loopback(&worker) && strcmp(worker.host, options->address))
-        wrong_usage("--worker: %s is neither on loopback nor the address of --listen, so it needs TLS: give --gateway "
-                    "and --worker-authority",
+        wrong_usage("--worker: %s is neither a loopback address nor the address of --listen, so the connection "
+                    "needs TLS: give --gateway and --worker-authority",
                     worker.host);
 }
 
@@ -207,7 +209,9 @@ static void check_addresses(const struct options *options)
         wrong_usage("%s: %s is not on loopback, so it needs TLS: give --gateway and --authority", option,
                     upstream.host);
     if (options->authority && !options->upstream_name && upstream.family != AF_UNSPEC)
-        wrong_usage("%s: HAProxy compares only a certificate's names, not its addresses: give --upstream-name", option);
+        wrong_usage("%s: HAProxy verifies only the host names in a certificate, not IP addresses: give "
+                    "--upstream-name with the host name",
+                    option);
 }
 
 static bool read_rule(const char *variable, bool otherwise)

@@ -42,7 +42,7 @@ static const char *what_is_missing(const struct server *server)
     if (!server->daemon.tokens.count)
         return SERVER_WITHOUT_TOKEN;
     if (!server->options->data && !options_upstream(server->options))
-        return "the server has no data directory: give it --data";
+        return "the server has no data directory: start it with --data";
     if (server->options->gateway && !*server->daemon.haproxy)
         return "HAProxy is not installed: apt-get install haproxy, and restart the server";
     return NULL;

@@ -45,10 +45,11 @@ static int forget_one(struct request *request, const char *id, struct buffer *re
     int64_t revision;
     int status = log_change(api->log, &change, 1, &revision, &request->problem);
     if (status == 404)
-        return problem_set(&request->problem, status, "not_found",
-                           "there is no memory \"%s\": it is already deleted, or the id is wrong; use recall to find "
-                           "the id",
-                           id);
+        return problem_set(
+            &request->problem, status, "not_found",
+            "there is no memory \"%s\": it is already deleted, or the id is wrong; use the tool `recall` "
+            "to find the id",
+            id);
     if (status)
         return status;
     buffer_add_member(result, "{\"id\":", id);
@@ -86,11 +87,12 @@ static int check_filter(struct json_span filter, bool has_id, struct problem *pr
     for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);) {
         if (is_given(&(struct json_member){ .value = value }) != has_id)
             continue;
-        problem_invalid(problem, NULL, has_id ? "forget accepts either an id, or any of " FILTER_MEMBERS : IS_EMPTY);
+        problem_invalid(problem, NULL, has_id ? "`forget` accepts either an id, or any of " FILTER_MEMBERS : IS_EMPTY);
         return problem_within(problem, "%.*s", SPAN_SHOWN(name));
     }
     if (!has_id && !json_value_count(filter))
-        return problem_invalid(problem, "id", "the id of a memory or a filter is required; use recall to find the id");
+        return problem_invalid(problem, "id",
+                               "the id of a memory or a filter is required; use the tool `recall` to find the id");
     return 0;
 }
 
@@ -106,7 +108,7 @@ static void explain_default_limit(struct problem *problem)
 {
     size_t length = strlen(problem->message);
     snprintf(problem->message + length, sizeof problem->message - length,
-             " (with defaults: \"1.1\" a call without max_count has no limit)");
+             " (with the setting `defaults: \"1.1\"`, a call without max_count has no limit)");
 }
 
 int forget_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
@@ -127,7 +129,8 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
     if (is_given(&members.dry_run) && json_value_kind(members.dry_run.value) != JSON_KIND_BOOLEAN)
         return problem_invalid(problem, "dry_run", "true or false is expected");
     if (deletion.max_count < 0)
-        return problem_invalid(problem, "max_count", "a whole number is expected, such as the count of a dry_run");
+        return problem_invalid(problem, "max_count",
+                               "a whole number is expected, such as the count returned by a call with `dry_run`");
 
     if (!id) {
         int status = forget_all(request, arguments, empties, &deletion, result);

@@ -156,7 +156,9 @@ static void add_hint(struct buffer *result, const struct survey *survey)
         buffer_add(&hint, " Some properties are truncated. To see more of them, query one source with a lower limit; "
                           "GET /v1/sources/SOURCE/items/ID returns long values in full.");
     if (survey->unasked.length)
-        buffer_printf(&hint, " These sources were not queried; give one as source:%s", survey->unasked.data);
+        buffer_printf(&hint,
+                      " These sources were not queried; to query one, repeat the call with its name in `source`:%s",
+                      survey->unasked.data);
     result->failed |= hint.failed || survey->unasked.failed;
     if (hint.length)
         buffer_add_member(result, ",\"hint\":", hint.data + 1);

@@ -86,9 +86,10 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
     case LIMIT:
         return read_limit(reader, &arguments->limit, problem);
     case MEMBER_COUNT:
-        return problem_invalid(problem, NULL,
-                               "look has no such argument; it accepts point, bbox, feature, memory, radius_m, "
-                               "datetime, source, measure, picture, limit and after");
+        return problem_invalid(
+            problem, NULL,
+            "the tool `look` has no such argument; it accepts point, bbox, feature, memory, radius_m, "
+            "datetime, source, measure, picture, limit and after");
     default:
         return member_read_text(reader, arena, texts[member], problem);
     }
@@ -112,9 +113,10 @@ int look_arguments_parse(struct json_span object, struct arena *arena, struct lo
         return problem_invalid(problem, "feature",
                                "a source's name and a feature's id are expected, such as parcels/17");
     if (place_count != 1)
-        return problem_invalid(problem, NULL,
-                               "give either a point, [longitude, latitude], or a bbox, [west, south, east, north], "
-                               "or a feature, SOURCE/ID, or the id of a memory");
+        return problem_invalid(
+            problem, NULL,
+            "give exactly one of `point` ([longitude, latitude]), `bbox` ([west, south, east, north]), "
+            "`feature` (SOURCE/ID) and `memory` (the id of a memory)");
     if (arguments->after && !arguments->source)
         return problem_invalid(problem, "after",
                                "`after` requests the next page of a single source; give that source's name in "

@@ -163,7 +163,8 @@ static int run_tool(struct call *call, const struct tool *tool, struct json_span
     struct request *request = call->request;
     if (request->right < tool->right)
         return problem_set(&request->problem, 403, "insufficient_right",
-                           "this token may only read; for %s, ask the user for a token that may write", tool->name);
+                           "this token may only read; to use the tool %s, ask the user for a token that may write",
+                           tool->name);
     const char *rate = request_header(request, WRITE_RATE_HEADER);
     if (tool->right == RIGHT_WRITE && rate)
         return problem_set(&request->problem, 429, "rate_limit_exceeded",
@@ -259,10 +260,10 @@ static bool read_message(struct call *call, struct json_span message)
     if (!call->method || !text_equals(text_of(call, message, "jsonrpc"), "2.0"))
         return refuse(call, 400, INVALID_REQUEST, "send one object with \"jsonrpc\": \"2.0\" and a method");
     if (call->id.length && !is_id(call->id))
-        return refuse(call, 400, INVALID_REQUEST, "the id must be a string or an integer");
+        return refuse(call, 400, INVALID_REQUEST, "the request's `id` must be a string or an integer");
     if (call->params.length && json_value_kind(call->params) != JSON_KIND_OBJECT &&
         json_value_kind(call->params) != JSON_KIND_NULL)
-        return refuse(call, 400, INVALID_REQUEST, "the params must be an object");
+        return refuse(call, 400, INVALID_REQUEST, "the request's `params` must be an object");
     return true;
 }
 
@@ -283,7 +284,8 @@ static bool check_header(struct call *call, const char *name, const char *in_bod
     const char *value = request_header(call->request, name);
     if (!in_body || text_equals(value, in_body) || (value && may_be_encoded && is_encoded(call, value, in_body)))
         return true;
-    return refuse(call, 400, HEADER_MISMATCH, "the header %s must be \"%.60s\", as in the body", name, in_body);
+    return refuse(call, 400, HEADER_MISMATCH, "the header %s must be \"%.60s\", to match the request body", name,
+                  in_body);
 }
 
 static bool find_era(struct call *call)

@@ -31,8 +31,9 @@ static int read_part(const struct json_member *member, struct recall *recall, st
     recall->part = json_member_text(member, recall->arena);
     if (!recall->id || !recall->part ||
         !text_is_listed(recall->part, (const char *[]){ "place", "time", "tags", NULL }))
-        return problem_invalid(problem, member->name,
-                               "this argument must be place, time, tags or text, and requires the argument `id`");
+        return problem_invalid(
+            problem, member->name,
+            "this argument must be `place`, `time`, `tags` or `text`, and requires the argument `id`");
     return 0;
 }
 
@@ -100,9 +101,11 @@ static int answer_with_note(const struct note *note, void *context, struct probl
         buffer_add(recall->result, "{\"memories\":[");
         excerpt_write(recall->result, memory, &excerpt);
         buffer_add(recall->result, "]");
-        buffer_add(&hint, excerpt.is_cut ? "This is only a part of the memory. To read a truncated place or tags, give "
-                                           "\\\"part\\\" too. "
-                                         : "");
+        buffer_add(&hint,
+                   excerpt.is_cut
+                       ? "This is only a part of the memory. To read a truncated place or tags, repeat the call with "
+                         "\\\"part\\\" set to place or tags. "
+                       : "");
     }
     end_result(recall->result, excerpt.next_offset, &hint);
     return 0;
@@ -149,9 +152,10 @@ static const char *why_nothing(const struct recall *recall)
     if (recall->query.offset || paging_goes_on(&recall->query))
         return "There are no further memories. ";
     if (filter_conditions(&recall->query.filter))
-        return "No memory matches. Try fewer filters: datetime and bbox match only memories that have a time or a "
-               "place, and tags must be spelt exactly. A list requires all of its values; to match any of them, or "
-               "to compare, give a tag an object with in, ne, gte or lt. ";
+        return "No memory matches. Try fewer filters: datetime and bbox match only memories that have a "
+               "time or a place, and tags must be spelt exactly. A list of tag values requires all of them; "
+               "to match any one, or to compare values, filter the tag with an object that has the operator "
+               "`in`, `ne`, `gte` or `lt`. ";
     return recall->query.text ? "No memory matches. Try other words, or omit the query to get the most recently "
                                 "written memories. "
                               : "Nothing has been remembered yet. ";
@@ -184,19 +188,19 @@ static void answer_with_hits(struct recall *recall, struct searched *searched)
     api_add_caveats(recall->result, searched);
     if (cut_count)
         buffer_printf(&hint,
-                      "Truncated to fit: %zu of these memories. To read one in full, call recall with only "
-                      "its id. ",
+                      "Truncated to fit: %zu of these memories. To read one in full, call `recall` with only its "
+                      "id. ",
                       cut_count);
     if (recall->query.limit > recall->limit)
         buffer_printf(&hint, "The limit was reduced to %d. ", RECALL_LIMIT_MAX);
     if (is_at_limit)
-        buffer_printf(&hint, "A search returns at most %d memories: use filters, such as updated, to find others. ",
+        buffer_printf(&hint, "A search returns at most %d memories: use filters, such as `updated`, to find others. ",
                       LIMIT_MAX);
     else if (!recall->hit_count)
         buffer_add(&hint, why_nothing(recall));
     if (recall->query.cursor && next) {
         paging_add_next(recall->result, &searched->outcome, next);
-        buffer_add(&hint, "There is more: repeat the call with next_cursor as its cursor. ");
+        buffer_add(&hint, "There is more: repeat the call with `cursor` set to the value of next_cursor. ");
     }
     end_result(recall->result, recall->query.cursor ? 0 : next, &hint);
 }

@@ -36,7 +36,8 @@ static int change(struct request *request, const char *id, struct json_span memb
     if (status != 404)
         return status;
     return problem_set(&request->problem, status, "not_found",
-                       "there is no memory \"%s\": use recall to find the id, or give a text to create a new memory",
+                       "there is no memory \"%s\": use the tool `recall` to find the id, or give a text to create a "
+                       "new memory",
                        id);
 }
 
@@ -62,7 +63,7 @@ int remember_call(struct request *request, struct json_span arguments, struct bu
         return problem->status;
     if (!id && members.remove.value.length)
         return problem_invalid(problem, "remove",
-                               "this argument requires the id of a memory; use recall to find the id");
+                               "this argument requires the id of a memory; use the tool `recall` to find the id");
     if (id ? change(request, id, arguments, members.remove.value, &receipt) : add(request, arguments, &receipt))
         return problem->status;
 

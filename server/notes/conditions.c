@@ -141,8 +141,9 @@ static int read_bound(struct reading *reading, bool is_included, struct range_bo
     if (member_read_scalar(&reading->reader, reading->arena, &text, reading->problem))
         return reading->problem->status;
     if (bound->value.text || !*text)
-        return problem_invalid(reading->problem, NULL,
-                               "a range accepts one bound at each end, and a bound must not be empty");
+        return problem_invalid(
+            reading->problem, NULL,
+            "a range accepts at most one lower bound and one upper bound, and a bound must not be empty");
     *bound = (struct range_bound){ comparand_of(text, strlen(text)), is_included };
     bound->value.is_time |= !strcmp(text, "now") && period_is_valid(text, &bound->value.time);
     if (!bound->value.is_number && !bound->value.is_time && isdigit((unsigned char)text[strspn(text, " +-.,<=>$€£")]))

@@ -60,14 +60,16 @@ static int check_position(struct position *position, struct problem *problem)
     if (geometry_fit_degrees(&position->on[LONGITUDE], 180) && geometry_fit_degrees(&position->on[LATITUDE], 90))
         return 0;
     if (fabs(longitude) > 360 || fabs(latitude) > 360)
-        return problem_invalid(problem, NULL, "[%.10g, %.10g] is not in degrees of WGS 84; convert a file with: %s",
+        return problem_invalid(problem, NULL,
+                               "[%.10g, %.10g] is not in degrees of WGS 84; to convert a file's coordinates, run: %s",
                                longitude, latitude, REPROJECT);
     if (fabs(longitude) > 180)
-        return problem_invalid(problem, NULL, "the longitude %.10g is not from -180 to 180; write it as %.10g",
+        return problem_invalid(problem, NULL, "the longitude %.10g is not between -180 and 180; write it as %.10g",
                                longitude, longitude - copysign(360, longitude));
-    return problem_invalid(
-        problem, NULL, "the latitude %.10g is not from -90 to 90; is it swapped? The order is [longitude, latitude]",
-        latitude);
+    return problem_invalid(problem, NULL,
+                           "the latitude %.10g is not between -90 and 90; are the two numbers swapped? The order is "
+                           "[longitude, latitude]",
+                           latitude);
 }
 
 static int wrong_depth(struct json_reader *reader, const struct geometry_type *type, struct problem *problem)
@@ -179,7 +181,8 @@ static int find_members(struct json_reader *reader, struct json_reader members[M
 static int unknown_type(struct json_span name, struct problem *problem)
 {
     if (json_span_is(name, "Feature") || json_span_is(name, "FeatureCollection"))
-        return problem_invalid(problem, "type", "a %.*s is not a geometry; give the field \"geometry\" of a feature",
+        return problem_invalid(problem, "type",
+                               "a %.*s is not a geometry; give only the value of a feature's field \"geometry\"",
                                SPAN_SHOWN(name));
     return problem_invalid(problem, "type",
                            "a geometry needs one of the types Point, MultiPoint, LineString, MultiLineString, Polygon, "

@@ -148,7 +148,7 @@ static size_t count_names(const struct tag_list *list)
 static int insert_tag(struct tag_list *list, size_t at, struct tag tag, struct problem *problem)
 {
     if (list->count == NOTE_TAGS_MAX)
-        return problem_invalid(problem, NULL, "the tags have more than %d values together; leave some out",
+        return problem_invalid(problem, NULL, "the tags have more than %d values in total; leave some out",
                                NOTE_TAGS_MAX);
     memmove(&list->tags[at + 1], &list->tags[at], (list->count++ - at) * sizeof *list->tags);
     list->tags[at] = tag;

@@ -57,7 +57,7 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
 
 static int unknown_member(struct json_span name, struct problem *problem)
 {
-    const char *advice = "Put custom values into tags";
+    const char *advice = "Put custom values into the field `tags`";
     if (json_span_is(name, "type") || json_span_is(name, "geometry") || json_span_is(name, "features"))
         advice = "Send GeoJSON to POST /v1/memories as application/geo+json";
     else if (json_span_is(name, "space"))
@@ -119,11 +119,12 @@ int note_check_size(const struct note *note, struct problem *problem)
         bytes += strlen(note->tags[i].name) + strlen(note->tags[i].value);
     if (bytes <= NOTE_BYTES_MAX)
         return 0;
-    return problem_set(problem, 413, "too_large", "text, place and tags have %zu bytes, but the limit is %zu; %s",
-                       bytes, NOTE_BYTES_MAX,
+    return problem_set(problem, 413, "too_large",
+                       "the note's text, place and tags have %zu bytes in total, but the limit is %zu; %s", bytes,
+                       NOTE_BYTES_MAX,
                        place_bytes > bytes / 2 ? "simplify the shape, for example with ogr2ogr -simplify 0.01 -lco "
                                                  "COORDINATE_PRECISION=5"
-                                               : "divide the note into several");
+                                               : "split the note into several smaller notes");
 }
 
 /* A UUID of version 7 (RFC 9562, with the finer clock of its section 6.2): notes are listed as they were written, and

@@ -107,7 +107,7 @@ static const char *take_offset(const char **at, int64_t *us)
     if (take(at, "Zz"))
         return NULL;
     if (**at == ' ' && is_digit((*at)[1]))
-        return "its offset has no sign; in a URL, write + as %2B";
+        return "its UTC offset has no sign; in a URL, write + as %2B";
     int hours, minutes = 0;
     if (!take(at, "+-") || !digits_read(at, 2, &hours) ||
         ((take(at, ":") || is_digit(**at)) && !digits_read(at, 2, &minutes)) || hours >= 24 || minutes >= 60)

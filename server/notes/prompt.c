@@ -70,9 +70,10 @@ int prompt_read(struct prompt *prompt, struct json_span messages, struct problem
         }
     }
     if (!content.name)
-        return problem_invalid(problem, NULL,
-                               "`memories` needs a message with the role \"user\", into which the notes are "
-                               "inserted");
+        return problem_invalid(
+            problem, NULL,
+            "the field `memories` requires a chat message with the role \"user\", because the notes are "
+            "inserted into that message");
     if (read_content(prompt, &content, problem))
         return problem_within(problem, "[%zu].content", question_index);
     return prompt->question.failed ? problem_no_memory(problem) : 0;

@@ -178,9 +178,10 @@ static int follow_cursor(struct search *search, struct query query, struct walk 
     if (!cursor_is_well_formed(query.cursor))
         return not_a_cursor(problem);
     if (!cursor_read(cursor, query.cursor))
-        return problem_invalid(problem, "cursor",
-                               "the cursor belongs to another search, or has been changed; repeat the space and all "
-                               "fields of the first request, and change only the limit");
+        return problem_invalid(
+            problem, "cursor",
+            "the cursor belongs to another search, or has been changed; send the same space and fields "
+            "as in the first request (only `limit` may differ)");
 
     const struct period since = { .begins_us = cursor->begun_us + 1, .ends_us = INT64_MAX };
     const struct filter newer = { .created = &since };

@@ -75,9 +75,9 @@ struct index_figures search_figures(struct search *search)
 
 static int refuse_damage(struct problem *problem)
 {
-    return problem_set(
-        problem, 500, "store_damaged",
-        "the index of this space is damaged again each time it is built; check the server's disk and memory");
+    return problem_set(problem, 500, "store_damaged",
+                       "the search index of this space is found damaged after every rebuild; check the server's "
+                       "disk and memory");
 }
 
 /* ---- A vector that finds nothing ---- */

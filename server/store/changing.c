@@ -42,7 +42,8 @@ int store_check_expectation(const struct change *change, int64_t revision, struc
                    ? problem_set(problem, 404, "not_found", "there is no memory \"%s\"", id)
                    : 0;
     if (!revision)
-        return problem_set(problem, 412, "precondition_failed", "there is no memory \"%s\", but one was expected", id);
+        return problem_set(problem, 412, "precondition_failed",
+                           "there is no memory \"%s\", but the request expected it to exist", id);
     if (change->expected == EXPECT_ABSENT)
         return problem_set(problem, 412, "precondition_failed", "there is a memory \"%s\" already; choose another id",
                            id);

@@ -311,7 +311,7 @@ static int try_database(struct files *files, enum store_role role, struct databa
         return problem->status;
     bool is_outdated = database_run(database, "PRAGMA user_version", "") < STORE_FORMAT;
     if (is_outdated && role == STORE_REPLICA) /* it has passed over the embeddings in its log */
-        return problem_set(problem, 500, "store_outdated", "%s has an earlier format", path);
+        return problem_set(problem, 500, "store_outdated", "%s has the format of an earlier release", path);
     check_content(files, database, state);
     configure(database, role);
     if (database->failure)
@@ -334,8 +334,8 @@ static bool set_aside(const struct files *files, const struct problem *why)
         if (renameat(files->directory, sqlite_files[i], aside, sqlite_files[i]) && errno != ENOENT)
             return false;
     fprintf(stderr,
-            "memories-server: %.*s; the store is set aside in the neighbouring directory %s, and the notes "
-            "are loaded again\n",
+            "memories-server: %.*s; the store's files are moved to the neighbouring directory %s, and "
+            "the notes are loaded again\n",
             (int)strcspn(why->message, ";"), why->message, name);
     return true;
 }

@@ -179,17 +179,18 @@ static int64_t try_rewrite(struct store *store, const struct size *size, double 
     int64_t needed_bytes = (size->bytes - waste_bytes) * 5 / 2 + GAIN_BYTES_MIN; /* for the copy, and the log */
     if (!has_disk_space(store, needed_bytes)) {
         report_delay(store, waste_bytes,
-                     SHORT_TEXT(96, "rewriting it needs %lld MiB of free disk space; free that much",
+                     SHORT_TEXT(96, "rewriting the file needs %lld MiB of free disk space; free that much",
                                 (long long)(needed_bytes >> 20) + 1));
         return BACKOFF_MS_MIN;
     }
 
     int failure = rewrite(store);
     if (failure) {
-        report_delay(store, waste_bytes,
-                     failure == SQLITE_INTERRUPT
-                         ? "rewriting it needs a pause in the writes; the server will retry"
-                         : SHORT_TEXT(128, "rewriting it has failed: %s; check the disk", sqlite3_errstr(failure)));
+        report_delay(
+            store, waste_bytes,
+            failure == SQLITE_INTERRUPT
+                ? "rewriting the file needs a pause in the writes; the server will retry"
+                : SHORT_TEXT(128, "rewriting the file has failed: %s; check the disk", sqlite3_errstr(failure)));
         shrinking->backoff_ms = MIN(MAX(2 * shrinking->backoff_ms, BACKOFF_MS_MIN), BACKOFF_MS_MAX);
         shrinking->rest_until_ms = clock_monotonic_ms() + shrinking->backoff_ms;
         return shrinking->backoff_ms;

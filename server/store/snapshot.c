@@ -156,8 +156,8 @@ int store_share(const char *directory, const char *target, struct problem *probl
     AUTO_FD int freeze = freeze_begin(store);
     if (freeze < 0 && errno == EPROTO)
         return problem_set(problem, 507, "disk_full",
-                           "there is not enough disk space for a copy of %s, and the running server's release "
-                           "requires a copy; restart the server, or free some disk space",
+                           "there is not enough disk space for a copy of %s, and the running server's release can't "
+                           "make a snapshot without a copy; restart the server, or free some disk space",
                            path);
     if (freeze < 0)
         return files_problem(problem, "freeze", path);

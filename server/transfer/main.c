@@ -78,7 +78,7 @@ static void read_options(int count, char **arguments, struct options *options, s
     transfer->from = read_topology("--from", from);
     transfer->to = read_topology("--to", to);
     if (transfer->takes_files && (transfer->from == CONSENSUS || transfer->to == CONSENSUS))
-        wrong_usage("--files: a consensus cluster has no workload");
+        wrong_usage("--files can't be used with a consensus cluster, which has no workload");
     if (transfer->is_list && (transfer->from == CONSENSUS || transfer->to))
         wrong_usage("--list can't be combined with --from consensus or --to");
 }

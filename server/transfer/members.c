@@ -199,7 +199,8 @@ static const char *advise(const struct transfer *transfer, const struct location
     if (!strcmp(location->place, WORKLOAD_VOLUME))
         return "add workload.keep to the configuration, or make the workload use the data directory %d";
     if (*location->place == '.')
-        return "give that service a new volume at the path of each VOLUME in its image";
+        return "for each path that the service's image declares as a VOLUME, give the service a new volume "
+               "at that path";
     return "give the workload a volume with the same name as the volume in the backup";
 }
 

@@ -45,13 +45,16 @@ static int account_kept(struct transfer *transfer, const char *path, struct prob
         if (kept && is_reached_by(path, kept))
             return 0;
 
-    const char *remedy = transfer->is_in_container ? ", or give all services one new volume at their VOLUME" : "";
+    const char *remedy =
+        transfer->is_in_container
+            ? ", or mount one new volume in all services, at the path that their images declare as a VOLUME"
+            : "";
     return transfer_advise(
         transfer,
         SHORT_TEXT(TEXT_BYTES, "paths to the files in %%d/" WORKLOAD_KEPT "/%.*s", (int)strcspn(path, "/"), path),
         SHORT_TEXT(TEXT_BYTES,
-                   "the programs would not see files such as %.200s, so add their path to workload.keep as it was "
-                   "spelled before%s",
+                   "the programs would not see files such as %.200s, so add their path to workload.keep, "
+                   "spelled as in the earlier configuration%s",
                    path, remedy),
         problem);
 }
@@ -95,7 +98,8 @@ int unseen_account(struct transfer *transfer, const struct pax_member *member, c
 
     if (member->kind == PAX_SYMBOLIC_LINK && would_dangle(transfer, location, member->link) &&
         transfer_advise(transfer, "targets of absolute links",
-                        SHORT_TEXT(TEXT_BYTES, "links such as %.200s to %.200s would dangle, so make them relative",
+                        SHORT_TEXT(TEXT_BYTES,
+                                   "symbolic links such as %.200s (to %.200s) would dangle, so make them relative",
                                    member->name, member->link),
                         problem))
         return problem->status;
@@ -107,10 +111,11 @@ int unseen_account(struct transfer *transfer, const struct pax_member *member, c
         return account_kept(transfer, kept, problem);
     if (!transfer->sees_only_kept || is_cache(location->path))
         return 0;
-    return transfer_advise(transfer, "paths to the files in %d",
-                           SHORT_TEXT(TEXT_BYTES,
-                                      "the programs would not see files such as %.200s, so pass the data directory %%d "
-                                      "in a variable",
-                                      location->path),
-                           problem);
+    return transfer_advise(
+        transfer, "paths to the files in %d",
+        SHORT_TEXT(TEXT_BYTES,
+                   "the programs would not see files such as %.200s, so pass the data directory (%%d) to the "
+                   "programs in an environment variable",
+                   location->path),
+        problem);
 }

@@ -19,7 +19,8 @@ expect 1 doctor provider-borken
 contains "$out" 'did you mean "broken"?'
 mv "$test_dir/second/provider-broken.so" "$test_dir/second/libbroken.so"
 expect 1 doctor broken
-contains "$out" "the plugin is in $test_dir/second/libbroken.so, but it can't be found under that file name"
+contains "$out" \
+    "the plugin is in the file $test_dir/second/libbroken.so, but memories can't find it under that file name"
 contains "$out" "rename the file: mv $test_dir/second/libbroken.so $test_dir/second/provider-broken.so"
 expect 1 doctor "$test_dir/second/libbroken.so"
 contains "$out" "name-mismatch: the file is not named provider-NAME.so or topology-NAME.so"

@@ -47,4 +47,4 @@ expect 1 memories-plugin call $driver delete --request "{\"id\": \"$id\"}"
 contains "$err" "no such server"
 
 expect 1 memories-plugin call $driver remove
-contains "$err" "use create, list, delete or power"
+contains "$err" 'use one of the functions `create`, `list`, `delete` or `power`'

@@ -90,7 +90,7 @@ static int32_t join(struct cluster *cluster, const struct cluster_check *check, 
 static int32_t fail_on_difference(const struct cluster *cluster, const char *difference)
 {
     return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, "config.node_specs",
-                       "remove the other member with etcdctl, or deploy a second cluster",
+                       "remove the member that is not in the configuration with etcdctl, or deploy a second cluster",
                        "the members of the running cluster differ from the configuration: %s", difference);
 }
 
@@ -153,7 +153,7 @@ int32_t cluster_gather(struct cluster *cluster, bool may_join, const char **wait
     else if (!cluster->agreed)
         *waiting = "waiting for the members to agree on a leader";
     else if (!check.writable)
-        *waiting = cluster_format(cluster, "waiting for the first write: %s", check.problem);
+        *waiting = cluster_format(cluster, "waiting for the cluster to accept its first write: %s", check.problem);
     return MEMORIES_OK;
 }
 

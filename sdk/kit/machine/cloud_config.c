@@ -121,7 +121,8 @@ int32_t linux_cloud_config(struct memories_call *call, const struct linux_node *
 {
     if (!node->hostname || node->layout)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
-                           "linux_cloud_config requires a hostname and does not accept a layout");
+                           "linux_cloud_config() requires the node's field `hostname`, and does not accept the field "
+                           "`layout`");
     if (node->metadata && (!strchr(node->metadata, ':') || node->metadata[strspn(node->metadata, "0123456789.:")]))
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "\"%s\" is not an IPv4 address with a port",
                            node->metadata);

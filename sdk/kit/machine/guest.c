@@ -172,7 +172,8 @@ int32_t linux_script(struct memories_call *call, const struct linux_node *node, 
         [LINUX_START] = "start_node", [LINUX_REMOVE] = "remove_node",  [LINUX_LIST] = "list_nodes",
     };
     if ((size_t)action >= ARRAY_COUNT(functions))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "%d is not an action of linux_script", (int)action);
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
+                           "%d is not a valid value for the `action` argument of linux_script()", (int)action);
     struct layout layout;
     int32_t code = layout_init(call, node->layout, &layout);
     if (code)

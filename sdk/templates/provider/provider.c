@@ -90,7 +90,8 @@ static int add_notes(json_object *notes, json_object *node)
             continue;
         json_object *note = memories_kit_json_add_new_object(notes);
         failed |= memories_kit_json_set_string(note, "where", *key);
-        failed |= memories_kit_json_set_string(note, "text", "this key has no effect: @NAME@ uses machine_type");
+        failed |= memories_kit_json_set_string(note, "text",
+                                               "this key has no effect: @NAME@ uses the key `machine_type` instead");
     }
     return failed;
 }
@@ -373,11 +374,11 @@ static int32_t create_machine(const struct work *work)
     bool known = cloud_find_token(work->instance->deployment, work->operation->token) != NULL;
     if (!known && cloud_count(MACHINE_TYPE) >= work->instance->machine_limit)
         return fail_operation(work, MEMORIES_QUOTA, "delete a deployment, or raise machine_limit",
-                              "no more machines are allowed");
+                              "the maximum number of machines has been reached");
     MEMORIES_KIT_AUTO_JSON json_object *inputs = json_tokener_parse(work->operation->inputs);
     const char *address = memories_kit_json_get_string(inputs, "address");
     if (!address)
-        return fail_operation(work, MEMORIES_INVALID, NULL, "a machine needs the input address");
+        return fail_operation(work, MEMORIES_INVALID, NULL, "a machine needs the input \"address\"");
     struct memories_kit_linux_node node = {
         .bootstrap = memories_kit_json_get(inputs, "bootstrap"),
         .access_address = address,

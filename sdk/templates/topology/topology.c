@@ -179,7 +179,8 @@ static int32_t converge(struct memories_call *call, const char *text)
     bool are_copied = cluster.best && !memories_kit_json_get_bool(recorded, "lost", false);
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++)
         if (member->problem || (are_copied && !member->copy.lineage))
-            return wait_for(call, member->name, member->problem ? member->problem : "the node has no copy yet");
+            return wait_for(call, member->name,
+                            member->problem ? member->problem : "the node has no copy of the notes yet");
     /* Empty nodes get new data only in these two cases. In any other, that would hide a loss. */
     bool may_begin = memories_kit_json_get_bool(request, "never_worked", false) ||
                      memories_kit_json_get_bool(recorded, "given_up", false);
@@ -202,7 +203,8 @@ static int32_t status(struct memories_call *call, const char *text)
     failed |= memories_kit_json_set_string(variables, "NOTES_CA", "secret:ca/certificate");
     failed |= memories_kit_json_set_string(variables, "NOTES_TOKEN", TOKEN);
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++) {
-        const char *problem = member->problem || member->copy.lineage ? member->problem : "the node has no copy";
+        const char *problem =
+            member->problem || member->copy.lineage ? member->problem : "the node has no copy of the notes";
         failed |= !memories_kit_answer_add_member(answer, member->node, problem);
         failed |= memories_kit_answer_add_copy(answer, "notes", member->name, member->problem ? NULL : &member->copy);
     }
@@ -222,7 +224,7 @@ static int32_t release(struct memories_call *call, const char *text)
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++)
         may_go |= member->copy.is_current && !memories_kit_json_has_string(leaving, member->name);
     if (!may_go && !memories_kit_json_get_bool(request, "check", false))
-        return wait_for(call, "the other nodes", "they lack some notes");
+        return wait_for(call, "the other nodes", "their copies of the notes are not up to date yet");
     return memories_kit_plugin_result(call, memories_kit_answer_done(NULL));
 }
 

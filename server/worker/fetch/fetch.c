@@ -186,7 +186,7 @@ static int try_once(struct fetch *fetch, struct problem *problem)
     if (reach_check(fetch->reach, fetch->url, problem))
         return problem->status;
     if (fetch->bearer && strpbrk(fetch->bearer, "\r\n"))
-        return FAIL(problem, "the key for %s has a line break; give it as one line", url_shown(fetch->url).text);
+        return FAIL(problem, "the access key for %s has a line break; give it as one line", url_shown(fetch->url).text);
     struct transfer *transfer = fetch->transfer = transfer_new(fetch);
     if (!transfer)
         return problem_no_memory(problem);

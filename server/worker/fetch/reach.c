@@ -17,8 +17,9 @@ int reach_validate(const struct reach *reach, struct problem *problem)
             return problem_invalid(problem, "allow_addresses", "\"%s\" is not an IP address or a CIDR like 10.0.0.0/8",
                                    reach->addresses[i]);
     if (reach->authority && !strstr(reach->authority, "-----BEGIN CERTIFICATE-----"))
-        return problem_invalid(problem, "authority",
-                               "this is not a certificate in PEM; give the certificate's contents, not a path");
+        return problem_invalid(
+            problem, "authority",
+            "the value is not a certificate in PEM format; give the certificate's contents, not a path");
     return 0;
 }
 
@@ -35,7 +36,7 @@ int reach_check(const struct reach *reach, const char *text, struct problem *pro
     }
     return problem_set(problem, 502, "out_of_reach",
                        "%s is not fetched: it is not under any URL in the configuration; if you trust it, add its "
-                       "URL prefix to the source's assets_from",
+                       "URL prefix to the source's `assets_from`",
                        url_shown(text).text);
 }
 

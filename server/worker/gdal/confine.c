@@ -77,7 +77,7 @@ static CPLHTTPResult *refuse_link(const char *url, CSLConstList options, GDALPro
 {
     CPLHTTPResult *result = CPLCalloc(1, sizeof *result);
     result->nStatus = 1;
-    result->pszErrBuf = CPLStrdup("links are not followed");
+    result->pszErrBuf = CPLStrdup("links in a source's file are not followed");
     has_refused_link = true;
     return result;
 }

@@ -62,8 +62,9 @@ int dataset_open_vector(const char *path, GDALDatasetH *dataset, struct problem 
     if (confine_has_refused_link()) { /* GDAL would go on as if the file were in WGS 84 */
         dataset_close(dataset);
         return problem_set(problem, 502, "bad_source",
-                           "%s gives its reference system as a link, which is not followed; remove its field \"crs\" "
-                           "and give the source a `crs`, or convert the file with ogr2ogr",
+                           "%s gives its coordinate reference system as a link, which is not followed; remove the "
+                           "file's field \"crs\" and set `crs` in the source's configuration, or convert the file with "
+                           "ogr2ogr",
                            path);
     }
     if (*dataset)

@@ -66,7 +66,7 @@ static int fetch_range(struct remote_file *file, struct fetch *fetch, struct pro
                            url_shown(file->url).text, fetch->status,
                            fetch->status >= 500 || fetch->status == 429
                                ? "try again later"
-                               : "the file must exist, and be readable without a key");
+                               : "the file must exist, and be readable without an access key");
     if (fetch->total_bytes < 0)
         return problem_set(problem, 502, "bad_reply", "the server of %s does not report the file's length",
                            url_shown(file->url).text);
@@ -86,8 +86,8 @@ static int add_piece(struct remote_file *file, size_t index, struct byte_range r
     struct problem *problem = &allowance->problem;
     if (range.count > allowance->left_bytes || file->piece_count == PIECES_MAX)
         return problem_set(problem, 400, "window_too_large",
-                           "this bounding box needs more than %d MiB or %d ranges of %s and the scene's other files; "
-                           "request a smaller box",
+                           "this bounding box needs more than %d MiB or %d byte ranges from %s and the satellite "
+                           "scene's other files; request a smaller box",
                            (int)(SOURCE_BYTES_MAX >> 20), PIECES_MAX, url_shown(file->url).text);
     AUTO_FETCH struct fetch fetch = {
         .reach = allowance->reach,

@@ -95,7 +95,8 @@ static int choose_model(struct request *request, const struct json_member *membe
         return choose_first(request, use, model);
     const char *name = json_member_text(member, &request->arena);
     if (!name)
-        return problem_invalid(&request->problem, "model", "a string is expected: a name from /v1/models");
+        return problem_invalid(&request->problem, "model",
+                               "a string is expected: the name of a model that /v1/models lists");
     if (!(*model = find_model(request, name)))
         return request->problem.status;
     if ((*model)->use != use)
@@ -144,8 +145,9 @@ static int check_mark(struct request *request, const struct json_member *member,
     if (expected && !strcmp(expected, mark.data))
         return 0;
     problem_set(&request->problem, 409, "model_changed",
-                "the model \"%s\" now produces vectors with the identifier \"%s\"; read /v1/models again", model->name,
-                mark.data);
+                "the model \"%s\" now produces vectors with the identifier \"%s\", which differs from the "
+                "one in the request; read /v1/models again",
+                model->name, mark.data);
     return problem_within(&request->problem, "vectors");
 }
 

@@ -202,8 +202,8 @@ static struct window shrink(struct window part, const bool *is_wanted, int strid
 static int refuse_size(int64_t count, struct problem *problem)
 {
     problem_set(problem, 400, "window_too_large",
-                "the box covers about %.1f million pixels of the scene, but a measurement is limited to 1024 x 1024; "
-                "request a smaller box, or a picture",
+                "the box covers about %.1f million pixels of the satellite scene, but a measurement is "
+                "limited to 1024 x 1024 pixels; request a smaller box, or a picture",
                 (double)count / 1e6);
     return problem_within(problem, "bbox");
 }
@@ -309,9 +309,10 @@ static int add_tiles(struct cut *cut, const struct sheet *sheet, struct problem 
     for (struct window tile = { 0 }; next_square(sheet->window, TILE_SIDE, &tile);) {
         struct window part = shrink(tile, flags_at(sheet, tile.column, tile.row), sheet->window.width);
         if ((int64_t)cut->count + area_of(part) > CUT_PIXELS_MAX)
-            return problem_set(problem, 400, "window_too_large",
-                               "the area's outline spreads over more than 2 million pixels of the scene; request a "
-                               "smaller area, or a picture");
+            return problem_set(
+                problem, 400, "window_too_large",
+                "the area's outline spreads over more than 2 million pixels of the satellite scene; request "
+                "a smaller area, or a picture");
         if (area_of(part))
             cut->parts[cut->part_count++] = part;
         for (int row = part.row; row < part.row + part.height; row++, cut->count += (size_t)part.width)

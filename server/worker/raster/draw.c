@@ -117,7 +117,8 @@ static int side_of(double degrees, double other_degrees, int size)
 int raster_draw(const struct reading *reading, int size, struct buffer *png, struct problem *problem)
 {
     if (size < 1 || size > PICTURE_SIDE_MAX)
-        return problem_invalid(problem, "size", "a picture's side must have from 1 to %d pixels", PICTURE_SIDE_MAX);
+        return problem_invalid(problem, "size", "a picture's width and height must be from 1 to %d pixels",
+                               PICTURE_SIDE_MAX);
     AUTO_SCENE struct scene scene;
     if (scene_open(&scene, reading, true, problem))
         return problem->status;

@@ -37,8 +37,9 @@ int raster_measure(const struct reading *reading, struct statistics *statistics,
 {
     *statistics = (struct statistics){ 0 };
     if (reading->formula == FORMULA_COLOR)
-        return problem_invalid(problem, "measure",
-                               "a colour measure has no numeric value; request its picture with f=png");
+        return problem_invalid(
+            problem, "measure",
+            "a measure with the formula `color` has no numeric value; request its picture with f=png");
     AUTO_SCENE struct scene scene;
     AUTO_CUT struct cut cut = { 0 };
     const struct grid *grid;

@@ -166,7 +166,7 @@ static enum model_use take_use(struct keys *keys)
     if (use && !strcmp(use, "embeddings"))
         return MODEL_EMBEDDINGS;
     if (use && strcmp(use, "chat"))
-        keys->status = problem_invalid(keys->problem, "use", "expected chat or embeddings");
+        keys->status = problem_invalid(keys->problem, "use", "expected `chat` or `embeddings`");
     return MODEL_CHAT;
 }
 

@@ -28,7 +28,7 @@ int kinds_find(const char *name, const struct source_kind **kind, struct problem
     for (size_t i = 0; (*kind = kinds[i]); i++)
         if (!strcmp(name, (*kind)->name))
             return 0;
-    return problem_invalid(problem, "kind", "expected vector or stac");
+    return problem_invalid(problem, "kind", "expected `vector` or `stac`");
 }
 
 #else

@@ -138,9 +138,11 @@ static int find_feature(const struct sources *sources, struct request *request, 
         return problem_invalid(&request->problem, NULL, "\"%.60s\" is not SOURCE/ID, such as parcels/17", name);
     const struct source *source = find_source(sources, name, (size_t)(slash - name));
     if (!source || !source->kind->find_place)
-        return problem_set(&request->problem, 404, "not_found",
-                           "\"%.100s\" does not begin with a source of the kind vector; /v1/sources lists the sources",
-                           name);
+        return problem_set(
+            &request->problem, 404, "not_found",
+            "\"%.100s\" does not begin with the name of a source of the kind `vector`; /v1/sources lists "
+            "the sources",
+            name);
     return source->kind->find_place(source->state, request, slash + 1, place);
 }
 
@@ -160,8 +162,10 @@ static int answer_value(const struct sources *sources, const struct source *sour
     const char *feature = request_parameter(request, "feature"), *memory = request_parameter(request, "memory");
     const char *place = NULL;
     if (!!feature + !!memory + !!request_parameter(request, "bbox") > 1)
-        return problem_invalid(&request->problem, feature ? "feature" : "memory",
-                               "a measurement is computed for one place; give only one of bbox, feature and memory");
+        return problem_invalid(
+            &request->problem, feature ? "feature" : "memory",
+            "a measurement is computed for one place; give only one of the parameters `bbox`, `feature` "
+            "and `memory`");
     if (feature && find_feature(sources, request, feature, &place))
         return problem_within(&request->problem, "feature");
     if (memory && read_note_place(request, &place))

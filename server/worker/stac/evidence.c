@@ -132,16 +132,18 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
                           "the outline touches, which include its surroundings\"");
     if (has_negative_offset(sample) && statistics->negative * 100 > statistics->clear * NEGATIVE_PERCENT_MAX)
         buffer_printf(&list,
-                      ",\"%" PRId64 "%% of the clear pixels are negative in a band. Unless this is dark water, the "
-                      "files have the offset applied already: set offset: 0 for the source\"",
+                      ",\"%" PRId64
+                      "%% of the clear pixels are negative in a band. Unless the area is dark water, the files "
+                      "have the offset applied already: set offset: 0 in the source's configuration\"",
                       statistics->negative * 100 / statistics->clear);
     else if (has_negative_offset(sample) && sample->scene->offset_flag == OFFSET_NOT_APPLIED &&
              isnan(sample->source->recipe.offset))
-        buffer_add(&list, ",\"the offset was applied since earthsearch:boa_offset_applied is false, but that flag is "
-                          "wrong for some scenes: compare the value with its neighbours\"");
+        buffer_add(&list, ",\"the offset was applied to the pixel values since earthsearch:boa_offset_applied is "
+                          "false, but that flag is wrong for some scenes: compare the value with those of neighbouring "
+                          "scenes\"");
     if (is_out_of_range(sample))
-        buffer_add(&list, ",\"some pixels lie outside of -1 to 1, since a band is negative there; they can distort the "
-                          "mean: see minimum and maximum\"");
+        buffer_add(&list, ",\"some pixel values lie outside of -1 to 1, since a band is negative there; they can "
+                          "distort the mean: see `minimum` and `maximum`\"");
     answer->failed |= list.failed;
     if (list.length)
         buffer_printf(answer, ",\"warnings\":[%s]", list.data + 1);

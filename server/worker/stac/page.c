@@ -65,7 +65,8 @@ int item_page_follow(const struct item_page *page, const struct buffer *first_bo
         return problem_no_memory(problem);
     if (!href || page->next.length > LINK_BYTES_MAX)
         return problem_set(problem, 502, "bad_catalogue",
-                           "the link of %s to its next page has no address, or is too long; request a shorter period",
+                           "in the response of %s, the link to the next page has no address, or is too long; request a "
+                           "shorter period",
                            url_shown(url->data).text);
 
     AUTO_BUFFER struct buffer former_url = *url, former_body = *body;

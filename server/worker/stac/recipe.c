@@ -45,7 +45,7 @@ static int read_band(json_object *value, const char *where, struct recipe *recip
 {
     const char *name = name_of(value);
     if (!name)
-        return problem_invalid(problem, where, "give an asset's key or a band's name, such as \"red\"");
+        return problem_invalid(problem, where, "give the key of a STAC asset or the name of a band, such as \"red\"");
     for (*index = 0; *index < recipe->band_count; ++*index)
         if (!strcmp(recipe->bands[*index], name))
             return 0;
@@ -63,7 +63,8 @@ static int read_measure(json_object *entry, struct recipe *recipe, struct measur
     while (formula < ARRAY_COUNT(formulas) && !(name && !strcmp(name, formulas[formula].name)))
         formula++;
     if (formula == ARRAY_COUNT(formulas))
-        return problem_invalid(problem, "formula", "give one of the formulas band, normalized_difference and color");
+        return problem_invalid(problem, "formula",
+                               "give one of the formulas `band`, `normalized_difference` and `color`");
     measure->formula = (enum formula)formula;
     measure->band_count = formulas[formula].band_count;
 
@@ -83,7 +84,8 @@ static int read_measures(json_object *measures, struct recipe *recipe, struct pr
     if (!measures)
         return 0;
     if (!json_object_is_type(measures, json_type_object))
-        return problem_invalid(problem, "measures", "give a formula and bands under each measure's name");
+        return problem_invalid(problem, "measures",
+                               "expected an object that maps each measure's name to its `formula` and `bands`");
     json_each_member(measures, name, entry) {
         if (recipe_find_measure(recipe, name))
             continue;
@@ -118,9 +120,9 @@ static int read_mask(json_object *mask, struct recipe *recipe, struct problem *p
         return 0;
     json_object *classes = json_get(mask, "classes"), *bits = json_get(mask, "bits");
     if (!classes == !bits)
-        return problem_invalid(problem, "mask",
-                               "set the mask to an `asset` with either `classes` or `bits`, or to false for no "
-                               "mask");
+        return problem_invalid(
+            problem, "mask",
+            "set `mask` to an object with `asset` and either `classes` or `bits`, or to false for no mask");
     if (classes && !(recipe->mask.clear_classes = set_of(classes, CLASS_MAX)))
         return problem_invalid(problem, "mask.classes",
                                "list the mask classes that mark clear (usable) pixels, each from 0 to %d", CLASS_MAX);
@@ -187,7 +189,8 @@ int recipe_read(json_object *entry, struct recipe *recipe, struct problem *probl
         read_mask(own_or_preset(entry, recipe, "mask"), recipe, problem))
         return problem->status;
     if (!(recipe->collection = name_of(own_or_preset(entry, recipe, "collection"))))
-        return problem_invalid(problem, "collection", "give the id of one of the catalogue's collections, or a preset");
+        return problem_invalid(problem, "collection",
+                               "give the id of one of the catalogue's collections, or set `preset`");
     return 0;
 }
 

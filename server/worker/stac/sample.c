@@ -33,7 +33,7 @@ static int check_asset(struct sample *sample, size_t band, bool is_mask)
         return problem_set(
             &sample->problem, 502, "missing_asset",
             "the scene %.100s has no asset and no band \"%.60s\"; name an existing asset or band in the source's %s",
-            sample->scene->id, name, is_mask ? "mask, or set mask: false" : "measures");
+            sample->scene->id, name, is_mask ? "`mask`, or set mask: false" : "measures");
     if (!strncmp(url, "s3://", strlen("s3://")))
         return problem_set(&sample->problem, 502, "unsupported_asset",
                            "the band \"%.60s\" has only an address at s3://%.*s, which requires an AWS account and "

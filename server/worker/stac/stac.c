@@ -22,7 +22,8 @@ static int open_source(const struct source_settings *settings, const struct sour
                        void **opened, struct problem *problem)
 {
     if (!settings->url)
-        return problem_invalid(problem, "url", "a source of the kind stac needs the URL of a STAC API's landing page");
+        return problem_invalid(problem, "url",
+                               "a source of the kind `stac` needs the URL of a STAC API's landing page");
     struct stac_source *source = malloc(sizeof *source);
     if (!source)
         return problem_no_memory(problem);

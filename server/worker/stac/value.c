@@ -33,7 +33,8 @@ static int read_format(struct request *request, struct order *order)
     order->size = PICTURE_SIDE_DEFAULT;
     int status = api_read_number(request, "size", 1, &order->size);
     if (!status && order->size > PICTURE_SIDE_MAX)
-        return problem_invalid(&request->problem, "size", "a picture's side has at most %d pixels", PICTURE_SIDE_MAX);
+        return problem_invalid(&request->problem, "size", "a picture's width and height can be at most %d pixels",
+                               PICTURE_SIDE_MAX);
     return status;
 }
 
@@ -51,9 +52,10 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
 {
     const char *name = request_parameter(request, "measure");
     if (!recipe->measure_count)
-        return problem_invalid(&request->problem, "measure",
-                               "this source only lists scenes; to compute measurements, give it a preset or measures "
-                               "in the configuration");
+        return problem_invalid(
+            &request->problem, "measure",
+            "this source only lists scenes; to compute measurements, set its `preset` or `measures` in "
+            "the configuration");
     order->measure = name ? recipe_find_measure(recipe, name) : &recipe->measures[0];
     if (!order->measure)
         return unknown_measure(recipe, name, &request->problem);
@@ -62,7 +64,8 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
         order->measure++;
     if (order->measure->formula == FORMULA_COLOR && !order->is_picture)
         return problem_invalid(&request->problem, "measure",
-                               "the measure \"%.60s\" has only a picture; request it with f=png", order->measure->name);
+                               "the measure \"%.60s\" has only a picture, and no numeric value; request it with f=png",
+                               order->measure->name);
     return 0;
 }
 

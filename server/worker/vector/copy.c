@@ -86,8 +86,8 @@ static int make_room(struct copy *copy, struct problem *problem)
 {
     if (copy->count == COPY_FEATURES_MAX || copy->text_bytes >> 30 >= COPY_GIB_MAX)
         return FAIL(problem,
-                    "a file without a spatial index is limited to %d features and %d GiB as GeoJSON; convert it: "
-                    "ogr2ogr -t_srs EPSG:4326 new.gpkg FILE",
+                    "a file without a spatial index is limited to %d features and %d GiB (measured as GeoJSON); "
+                    "convert it: ogr2ogr -t_srs EPSG:4326 new.gpkg FILE",
                     COPY_FEATURES_MAX, COPY_GIB_MAX);
     return ARRAY_RESERVE(copy->entries, copy->capacity, copy->count + 1) ? 0 : problem_no_memory(problem);
 }
@@ -155,8 +155,8 @@ static int check_strays(const struct copying *copying, struct problem *problem)
     if (copying->stray_count * FEATURES_PER_STRAY_MIN <= copying->copy->count)
         return 0;
     return FAIL(problem,
-                "%zu of %zu features are not on Earth, starting with feature number %zu; the longitude or easting "
-                "has to come first, and if the file's reference system is wrong, give the right one as `crs`",
+                "%zu of %zu features are not on Earth, starting with feature number %zu; put the longitude "
+                "or easting first in each position, or set `crs` if the file's reference system is wrong",
                 copying->stray_count, copying->copy->count, copying->first_stray + 1);
 }
 

@@ -177,8 +177,8 @@ int download_check(struct download *download, struct problem *problem)
     pthread_mutex_unlock(&download->mutex);
     if (!last.status)
         return 0;
-    return problem_set(problem, last.status, last.code, "an older copy is served, since the refresh has failed: %s",
-                       last.message);
+    return problem_set(problem, last.status, last.code,
+                       "an older copy is served, since the refresh of the source's file has failed: %s", last.message);
 }
 
 /* ---- Opening ---- */

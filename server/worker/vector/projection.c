@@ -64,8 +64,9 @@ static int find_system(OGRLayerH layer, const char *crs, OGRSpatialReferenceH *s
     if (crs)
         return parse_system(crs, system, problem);
     if (!is_on_earth(OGR_L_GetSpatialRef(layer)))
-        return FAIL(problem, "the file names no reference system; give it as `crs`, such as EPSG:4326 for longitude "
-                             "and latitude");
+        return FAIL(problem,
+                    "the file names no reference system for its coordinates; set `crs` for the source, such as "
+                    "EPSG:4326 for longitude and latitude");
     return (*system = OSRClone(OGR_L_GetSpatialRef(layer))) ? 0 : problem_no_memory(problem);
 }
 
@@ -87,8 +88,8 @@ int projection_init(struct projection *projection, OGRLayerH layer, const char *
     if (!(projection->to_degrees = OCTNewCoordinateTransformation(system, wgs84)) ||
         !(projection->from_degrees = OCTNewCoordinateTransformation(wgs84, system)))
         return FAIL(problem,
-                    "PROJ has no transformation from \"%.80s\" to WGS 84; correct it with `crs`, or convert "
-                    "the file",
+                    "PROJ has no transformation from \"%.80s\" to WGS 84; set the correct reference system with "
+                    "`crs`, or convert the file",
                     OSRGetName(system));
     return 0;
 }

@@ -151,7 +151,7 @@ cloud_gone swarm
 
 role_without 'AccessConfig|addresses\.(create|delete|get|use)'
 expect 0 memories doctor gcp
-contains "$out" "warning: permissions for static addresses: none of the required permissions is granted; unavailable: network.static_ips"
+contains "$out" "warning: permissions for static addresses: none of the required permissions is granted, so the following is unavailable: network.static_ips"
 cloud_deploy 1 static
 contains "$err" "needs a role with the permission compute.addresses.create"
 cloud_is state '{}'

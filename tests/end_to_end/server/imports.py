@@ -221,7 +221,7 @@ class Imports(unittest.TestCase):
         table = b"id;text;size\nnorth;Maize;12,5\n"
         with Server() as released:
             for query, value, warning in (("", "12,5",
-                                           "stays a text, which a range filter can't compare.*numbers=comma"),
+                                           "is stored as text, which a range filter can't compare.*numbers=comma"),
                                           ("?numbers=comma", "12.5", "is read as 12.5")):
                 answer = released.ask("POST", "/v1/memories" + query, table, headers={"Content-Type": CSV}).json
                 self.assertRegex(" ".join(answer["warnings"]), warning)

@@ -100,7 +100,8 @@ class Look(unittest.TestCase):
         self.assertEqual(found["picture"]["item"], found["values"][0]["evidence"]["item"])
 
     def test_mistakes_are_explained_to_the_model(self):
-        for arguments, words in (({}, "give either a point"), ({"point": MIDDLE, "bbox": SENTINEL_BOX}, "either"),
+        for arguments, words in (({}, "give exactly one of `point`"),
+                                 ({"point": MIDDLE, "bbox": SENTINEL_BOX}, "exactly one"),
                                  ({"point": [24, 111]}, "point: a point is [longitude"), ({"place": 1}, "no such arg"),
                                  ({"point": MIDDLE, "datetime": "May"}, "datetime: "),
                                  ({"point": MIDDLE, "radius_m": -1}, "radius_m: "),

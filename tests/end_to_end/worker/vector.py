@@ -279,7 +279,8 @@ class Refusals(unittest.TestCase):
         quoted = write(folder, "quoted.json", geojson(feature(point("15.1", "48.6"))))
         for entry, words in ((source("a", layers), 'give `layer` as one of "wells", "roads"'),
                              (source("a", layers, layer="lakes"), 'no layer "lakes"'),
-                             (source("a", layers, layer="roads"), "names no reference system; give it as `crs`"),
+                             (source("a", layers, layer="roads"),
+                              "names no reference system for its coordinates; set `crs`"),
                              (source("a", quoted), "geometries that can't be read"),
                              (source("a", metres), "1 of 1 features are not on Earth"),
                              (source("a", metres, crs="/etc/passwd"), "is not a coordinate reference system")):

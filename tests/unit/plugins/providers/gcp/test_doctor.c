@@ -98,8 +98,8 @@ START_TEST(what_is_missing_is_named)
     cloud_has(report, "missing: compute.routers.delete (1 of ");
     cloud_has(report, "gcloud projects add-iam-policy-binding p1 --member=serviceAccount:n@p1.iam.gserviceaccount.com "
                       "--role=roles/compute.admin\n");
-    cloud_has(report,
-              "permissions for logging: warning: none of the required permissions is granted; unavailable: logs; ");
+    cloud_has(report, "permissions for logging: warning: none of the required permissions is granted, so the following "
+                      "is unavailable: logs; ");
 }
 END_TEST
 

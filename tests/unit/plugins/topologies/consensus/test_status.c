@@ -492,7 +492,7 @@ static const struct {
     { { WHOLE },
       "ready ready ready",
       { 503, "{\"error\":\"etcdserver: request timed out\",\"code\":14}", 0, NULL },
-      "waiting for the first write: HTTP status 503: etcdserver: request timed out",
+      "waiting for the cluster to accept its first write: HTTP status 503: etcdserver: request timed out",
       300,
       20,
       2 },

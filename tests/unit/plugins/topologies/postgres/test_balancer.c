@@ -93,7 +93,8 @@ static const struct {
     { WITH("{ports: [{port: 8008, to: 5432}]}"), "both the load balancer and config.postgres need port 8008" },
     { WITH("false, domain: db.example"), "a site requires an HTTP port, but port 5432 does not use HTTP" },
     { DIRECT WITH("{ports: [5432]}"),
-      "this provider's load balancer listens on the nodes, where the replicas already use port 5432" },
+      "this provider's load balancer runs on the nodes themselves, so it can't listen on port 5432, which the "
+      "replicas already use" },
 };
 
 START_TEST(a_mistake_is_refused)
