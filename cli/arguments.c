@@ -27,7 +27,8 @@ static int report_bad_option(const struct program *program, int result, struct o
     if (result == OPTIONS_NO_VALUE)
         return report_usage(program, "option -%c needs a value", optopt);
     bool takes_command = program->command && strstr(program->command->arguments, "-- COMMAND");
-    const char *advice = takes_command ? "; to pass it to the program, put -- before COMMAND" : "";
+    const char *advice =
+        takes_command ? "; to pass the option to the program that you are running, put -- before COMMAND" : "";
     if (optopt)
         return report_usage(program, "unknown option -%c%s", optopt, advice);
     const char *name = text + 2, *first = NULL;
@@ -64,9 +65,9 @@ static int set_time(const struct program *program, char **time_text, const char 
     free(*time_text);
     *time_text = when_parse(value, time(NULL));
     if (!*time_text)
-        return report_usage(program,
-                            "--%s: \"%s\" is not a time: write 2026-02-25T12:00:00Z, 2026-02-25, now, -1h or \"30m ago\"",
-                            name, value);
+        return report_usage(
+            program, "--%s: \"%s\" is not a time: write 2026-02-25T12:00:00Z, 2026-02-25, now, -1h or \"30m ago\"",
+            name, value);
     return GO_ON;
 }
 
@@ -175,7 +176,8 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_ARCHIVE_SECRET:
         if (!text_begins_with(value, ARCHIVE_KEYS_SECRET "=") &&
             !text_begins_with(value, ARCHIVE_PASSPHRASE_SECRET "="))
-            return report_usage(program, "--secret takes only archive-keys=FILE and archive-passphrase=FILE here");
+            return report_usage(program,
+                                "with this command, --secret takes only archive-keys=FILE and archive-passphrase=FILE");
         break;
     case OPTION_START:
         return set_time(program, &settings->start_time, name, value);
@@ -234,7 +236,8 @@ static int read_as_before(struct option_set options, bool stop_at_argument, int 
 }
 
 /* Reads options up to the end, or up to the first argument. */
-static int read_options(struct program *program, struct option_set options, bool stop_at_argument, int argc, char **argv)
+static int read_options(struct program *program, struct option_set options, bool stop_at_argument, int argc,
+                        char **argv)
 {
     int code = GO_ON, id;
     optind = 0;
@@ -252,9 +255,12 @@ static int check_combinations(const struct program *program)
     static const struct {
         enum option_id one, other;
     } exclusive[] = {
-        { OPTION_PLOT, OPTION_JSON },        { OPTION_SPEC, OPTION_RESOURCES },
-        { OPTION_SPEC, OPTION_CALLS },       { OPTION_RESOURCES, OPTION_CALLS },
-        { OPTION_QUIET, OPTION_EVENTS },     { OPTION_TIMEOUT, OPTION_NO_WAIT },
+        { OPTION_PLOT, OPTION_JSON },
+        { OPTION_SPEC, OPTION_RESOURCES },
+        { OPTION_SPEC, OPTION_CALLS },
+        { OPTION_RESOURCES, OPTION_CALLS },
+        { OPTION_QUIET, OPTION_EVENTS },
+        { OPTION_TIMEOUT, OPTION_NO_WAIT },
         { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
         { OPTION_LOG_FOLLOW, OPTION_UNTIL },
         { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },

@@ -21,8 +21,9 @@ const struct command commands[] = {
         .name = "plan",
         .arguments = "[ID] [FILE]",
         .summary = "Preview the changes that deploy or update would make",
-        .details = "With FILE, it plans a new deployment. With ID and FILE, it plans an update. With only ID, or "
-                   "--deployment ID, it plans an update of the stored configuration with the changes of --set.",
+        .details = "With FILE, this command plans a new deployment. With ID and FILE, it plans an update. With "
+                   "only ID, or --deployment ID, it plans an update of the stored configuration with the "
+                   "changes of --set.",
         .words = { WORDS_DEPLOYMENT_OR_FILE, WORDS_FILE },
         .reads_config = true,
         .run = run_plan,
@@ -40,9 +41,10 @@ const struct command commands[] = {
         .name = "init",
         .arguments = "[DIR]",
         .summary = "Generate a configuration file for an application",
-        .details = "It reads a Dockerfile for production, a Compose file and a Procfile first. It also recognizes "
-                   "Python, Node.js, Deno, Ruby, Go, Rust, Java, .NET, Elixir, Gleam, CMake and Meson projects, and "
-                   "static sites. It runs none of the application's code, and overwrites no file.",
+        .details = "This command first looks for a production Dockerfile, a Compose file and a Procfile. It "
+                   "also recognizes Python, Node.js, Deno, Ruby, Go, Rust, Java, .NET, Elixir, Gleam, CMake and "
+                   "Meson projects, and static sites. It runs none of the application's code, and overwrites no "
+                   "file.",
         .words = { WORDS_DIRECTORY },
         .reads_config = true,
         .run = run_init,
@@ -61,7 +63,7 @@ const struct command commands[] = {
         .name = "schema",
         .arguments = "TOPOLOGY PROVIDER",
         .summary = "Print the JSON Schema of a configuration file",
-        .details = "Editors use it to check and complete configuration files.",
+        .details = "Editors use the schema to check and complete configuration files.",
         .words = { WORDS_TOPOLOGY, WORDS_PROVIDER },
         .run = run_schema,
     },
@@ -123,7 +125,8 @@ const struct command commands[] = {
         .name = "exec",
         .arguments = "ID [-- COMMAND...]",
         .summary = "Run a program on a node or in a service's container",
-        .details = "Without COMMAND, it opens a shell. It exits with the program's exit code.",
+        .details = "Without COMMAND, a shell is opened. memories exits with the exit code of the program that "
+                   "it ran.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_exec,
     },
@@ -206,8 +209,8 @@ const struct command commands[] = {
         .name = "autoscale",
         .arguments = "ID",
         .summary = "Scale a deployment automatically according to its load",
-        .details = "It runs until you press Ctrl-C. The deployment's configuration sets the target load and the "
-                   "minimum and maximum number of nodes.",
+        .details = "The command runs until you press Ctrl-C. The deployment's configuration sets the target "
+                   "load and the minimum and maximum number of nodes.",
         .words = { WORDS_DEPLOYMENT },
         .reads_config = true,
         .run = run_autoscale,
@@ -230,7 +233,8 @@ const struct command commands[] = {
         .name = "maintenance",
         .arguments = "ID on|off",
         .summary = "Turn the maintenance page of an application on or off",
-        .details = "While the page is on, visitors get status 503, and the application keeps running.",
+        .details = "While the maintenance page is on, visitors get HTTP status 503, and the application keeps "
+                   "running.",
         .words = { WORDS_DEPLOYMENT, WORDS_ON_OFF },
         .run = run_maintenance,
     },
@@ -294,8 +298,8 @@ const struct command commands[] = {
         .name = "delete",
         .arguments = "ID...",
         .summary = "Delete a deployment, including all of its data",
-        .details = "In an interactive shell, it asks for confirmation. In a script, it does not ask, and ID is "
-                   "required.",
+        .details = "In an interactive shell, the command asks for confirmation. In a script, it does not ask, "
+                   "and ID is required.",
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_delete,
     },
@@ -357,8 +361,8 @@ const struct command commands[] = {
         .name = "recover",
         .arguments = "[ID FILE]",
         .summary = "Find and adopt deployments that are missing from the state",
-        .details = "Without arguments, it lists the deployments that exist at the provider. FILE is the "
-                   "configuration that ID was deployed with.",
+        .details = "Without arguments, the command lists the deployments that exist at the provider. FILE is "
+                   "the configuration that the deployment ID was created with.",
         .words = { WORDS_NONE, WORDS_FILE },
         .reads_config = true,
         .run = run_recover,
@@ -367,8 +371,8 @@ const struct command commands[] = {
         .name = "doctor",
         .arguments = "PROVIDER",
         .summary = "Check whether this machine can use a provider",
-        .details = "With --trial, it also deploys one test node, after showing what it will create and what that "
-                   "costs.",
+        .details = "With --trial, the command also deploys one test node, after showing what it will create and "
+                   "what that costs.",
         .words = { WORDS_PROVIDER },
         .run = run_doctor,
     },

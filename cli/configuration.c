@@ -71,7 +71,8 @@ int configuration_read_secret(struct program *program, const char *name, const c
     if (!*bytes)
         code = report_no_memory(program);
     else if (ferror(file) || *count > SECRET_BYTES_MAX)
-        code = fail_secret_file(program, name, path, ferror(file) ? strerror(errno) : "it is longer than 64 KiB");
+        code =
+            fail_secret_file(program, name, path, ferror(file) ? strerror(errno) : "the secret is longer than 64 KiB");
     if (!is_input)
         fclose(file);
     return code;

@@ -140,7 +140,8 @@ int origin_open(struct program *program, const char *path, struct origin *origin
     memories_error *error = NULL;
     int code = EXIT_OK;
     if (text_equals(path, "-") && is_input_taken(program, path))
-        return report_usage(program, "the backup is read from standard input, so no other argument can use -");
+        return report_usage(
+            program, "the backup is read from standard input, so no other argument can be \"-\" (standard input)");
     if (!path || !names_file(path)) {
         code = begin(program, path ? path : program->settings.arguments[0], path != NULL, origin);
         code = code == EXIT_OK ? open_source(program, origin) : code;

@@ -22,7 +22,8 @@
 #define VARIABLE "MEMORIES_PASSPHRASE"
 #define GIVE_FILE "provide the passphrase with --passphrase-file FILE"
 #define HOW_TO_GIVE GIVE_FILE ", or in " VARIABLE
-#define TEAMS_TOO "; a backup without its own passphrase uses the passphrase that the shared state had at that time"
+#define TEAMS_TOO \
+    "; a backup without its own passphrase needs the passphrase that the shared state had when the backup was created"
 #define PEM_BEGIN "-----BEGIN "
 
 enum { PASSPHRASE_BYTES_MAX = 1024, TRIES = 3 };
@@ -98,7 +99,7 @@ static const char *read_line(int fd, char **passphrase)
     size_t mark = strncmp(line, ENCODING_MARK, strlen(ENCODING_MARK)) ? 0 : strlen(ENCODING_MARK);
     const char *problem = got < 0                         ? strerror(errno)
                           : strlen(line) != length        ? "the file contains NUL characters; save it as UTF-8"
-                          : length > PASSPHRASE_BYTES_MAX ? "it is longer than 1024 bytes"
+                          : length > PASSPHRASE_BYTES_MAX ? "the first line is longer than 1024 bytes"
                           : length == mark                ? "it is empty"
                                                           : NULL;
     *passphrase = problem ? NULL : strdup(line + mark);
@@ -202,7 +203,8 @@ static int take_given(struct program *program, const struct use *use, bool is_ne
     if (!inherited(use))
         return EXIT_OK;
     if (!*inherited(use))
-        return report_problem(program, EXIT_FAILED, "set the variable to the passphrase, or unset it", "%s is empty",
+        return report_problem(program, EXIT_FAILED,
+                              "set the environment variable to the passphrase, or unset the variable", "%s is empty",
                               use->variable);
     *passphrase = strdup(inherited(use));
     return *passphrase ? EXIT_OK : report_no_memory(program);

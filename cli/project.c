@@ -237,11 +237,12 @@ static bool is_unused(const struct program *program, const char *name, memories_
 
 static int refuse_missing(const struct program *program, json_object *file)
 {
-    const char *hint = "create it with `memories deploy`, or name a deployment from `memories list`";
+    const char *hint = "create the deployment with `memories deploy`, or name an existing one from `memories list`";
     if (environment_of(program))
         hint = SHORT_TEXT(256, "create it with: memories deploy --env %s", environment_of(program));
     else if (json_first_entry(json_get_object(file, "environments")))
-        hint = "select one of the file's environments with --env NAME, or create it with `memories deploy`";
+        hint = "select one of the file's environments with --env NAME, or create the deployment with "
+               "`memories deploy`";
     return report_problem(program, EXIT_NOT_FOUND, hint, "the deployment \"%s\" of " PROJECT_FILE " does not exist",
                           program->project.name);
 }
@@ -393,8 +394,8 @@ int project_complete(struct program *program)
     gaps_fn *rule = find_rule(program->command);
     unsigned gaps = rule && project_exists() ? rule(program) : GAP_NONE;
     if (!gaps && program_has(program, OPTION_PROJECT_ENV))
-        return report_usage(program, "--env selects a deployment of " PROJECT_FILE ", so it needs that file in the "
-                                     "current directory, and no ID");
+        return report_usage(program, "--env selects a deployment of " PROJECT_FILE
+                                     ", so that file must be in the current directory, and ID must be omitted");
     if (!gaps)
         return EXIT_OK;
 

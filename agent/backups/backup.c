@@ -175,8 +175,10 @@ static void name_by_content(const struct visit *visit, struct draft *draft, bool
     AUTO_FREE char *path =
         series_path(draft->directory, visit->record, draft->number, draft->began_ms, is_empty, losses);
     if (!path || rename(draft->path, path) != 0) {
-        log_line(LOG_WARNING, visit->id, "can't rename the backup %s to reflect its contents: %s", draft->path,
-                 strerror(errno));
+        log_line(LOG_WARNING, visit->id,
+                 "can't rename the backup %s, whose file name should show that it is empty or follows a data "
+                 "loss: %s",
+                 draft->path, strerror(errno));
         return;
     }
     fs_sync_name(path);
@@ -201,7 +203,8 @@ static void tell_what_to_keep(struct visit *visit, json_object *files)
     if (json_object_equal(files, json_get(visit->state, "keep_too")))
         return;
     json_each(files, file)
-        visit_remark(visit, "keep a copy of %s too: %s", json_get_string(file, "path"), json_get_string(file, "why"));
+        visit_remark(visit, "keep a copy of %s too, in addition to the backups: %s", json_get_string(file, "path"),
+                     json_get_string(file, "why"));
     json_set(visit->state, "keep_too", json_ref(files));
 }
 

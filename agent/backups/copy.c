@@ -91,7 +91,7 @@ static bool hand_over(struct visit *visit, const struct series_file *file, const
     }
     json_fill(backups_done(visit), JSON_INT("copied_ms", clock_ms()), JSON_INT("copied_number", file->number),
               JSON_INT("sent_number", file->number));
-    act_succeed(visit, "copied %s with %s, as configured in backup.copy", file->path, words[0]);
+    act_succeed(visit, "copied the backup %s with the program %s, as configured in backup.copy", file->path, words[0]);
     report_forget(visit);
     return true;
 }
@@ -156,7 +156,7 @@ static void copy_missing(struct visit *visit, json_object *done)
             return;
     }
     if (json_get_int(done, "copied_number", 0) < last)
-        visit_remark(visit, "the backup %s is not copied, because it no longer exists",
+        visit_remark(visit, "the backup %s can't be copied, because the file no longer exists",
                      json_get_string(done, "last_file"));
     json_set_int(done, "copied_number", last);
 }

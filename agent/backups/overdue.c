@@ -30,17 +30,20 @@ struct promise {
 static void tell(const struct visit *visit, const struct promise *promise, int64_t since_ms)
 {
     const char *status = json_get_string(visit->record, "status");
-    incident_begin(
-        visit_subject(visit), promise->key, "no %s has succeeded %s %s (the deployment is %s; see memories events %s)",
-        promise->result, promise->last_ms ? "for" : "yet, in",
-        clock_duration_text(visit->now_ms - (promise->last_ms ? promise->last_ms : since_ms)).text, status, visit->id);
+    incident_begin(visit_subject(visit), promise->key,
+                   "no %s has succeeded %s %s (the deployment's status is %s; for details, run: memories events "
+                   "%s)",
+                   promise->result, promise->last_ms ? "for" : "yet, in",
+                   clock_duration_text(visit->now_ms - (promise->last_ms ? promise->last_ms : since_ms)).text, status,
+                   visit->id);
 }
 
 static void judge(struct visit *visit, const struct promise *promise)
 {
     json_object *wait = json_get_object(visit->state, promise->key);
     if (!promise->is_wanted)
-        incidents_dismiss(visit_subject(visit), promise->key, NULL, "the configuration no longer requests this task");
+        incidents_dismiss(visit_subject(visit), promise->key, NULL,
+                          "the configuration no longer requests this backup task");
     if (!promise->is_wanted || !promise->is_due || json_get_int(wait, "after", -1) != promise->last_number) {
         json_object_object_del(visit->state, promise->key);
         incident_end(visit_subject(visit), promise->key);

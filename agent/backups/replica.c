@@ -172,10 +172,11 @@ static void explain_unplanned(struct replica *replica, const memories_error *err
     }
     AUTO_FREE char *reason = reason_of(error);
     if (reason)
-        replica->why = text_format("%sthis machine can't isolate a test copy of the deployment's programs: %s (fix "
-                                   "the cause; or choose a weaker backup.prove_isolation, if a second copy does no "
-                                   "harm; or set backup.prove_every to false)",
-                                   what_is_known(replica), reason);
+        replica->why =
+            text_format("%sthis machine can't isolate the restore test's programs: %s (fix the cause; or choose a "
+                        "weaker backup.prove_isolation, if running the application twice is harmless; or set "
+                        "backup.prove_every to false)",
+                        what_is_known(replica), reason);
 }
 
 /* The plan reads the whole file, so a damaged one is told as that even if it could not run here. */

@@ -16,7 +16,7 @@ void report_failure(struct visit *visit, const char *why, const char *output)
     bool is_kept = path && output && *output && file_replace(path, output) == 0;
     if (path && !is_kept)
         unlink(path);
-    act_fail(visit, "%s%s%s", why ? why : "out of memory", is_kept ? "; its last output is in " : "",
+    act_fail(visit, "%s%s%s", why ? why : "out of memory", is_kept ? "; the program's last output is in " : "",
              is_kept ? path : "");
 }
 

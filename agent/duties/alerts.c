@@ -50,7 +50,7 @@ static void tell(struct visit *visit, const char *key, json_object *rules, json_
     json_each(rules, rule) {
         subject.addresses = json_get_array(rule, "notify");
         if (others)
-            incident_begin(subject, key, "%s; the same occurred on %zu more node%s", message, others,
+            incident_begin(subject, key, "%s; the same alert was raised on %zu more node%s", message, others,
                            others > 1 ? "s" : "");
         else
             incident_begin(subject, key, "%s", message);

@@ -46,11 +46,10 @@ static double mib(int64_t bytes)
 static void tell_of_quota(struct visit *visit, const struct room *room)
 {
     if (room->used_bytes * 100 >= room->limit_bytes * NEAR_PERCENT)
-        incident_begin(
-            visit_subject(visit), QUOTA_INCIDENT,
-            "keys and their old revisions use %.1f MiB of the available %.1f MiB (`memories status %s` shows how to "
-            "free space)",
-            mib(room->used_bytes), mib(room->limit_bytes), visit->id);
+        incident_begin(visit_subject(visit), QUOTA_INCIDENT,
+                       "the stored keys and their old revisions use %.1f MiB of the available %.1f MiB in the "
+                       "database (`memories status %s` shows how to free space)",
+                       mib(room->used_bytes), mib(room->limit_bytes), visit->id);
     else if (room->used_bytes * 100 < room->limit_bytes * CLEAR_PERCENT)
         incident_end(visit_subject(visit), QUOTA_INCIDENT);
 }
@@ -59,7 +58,9 @@ static bool begin(struct visit *visit, const struct room *room)
 {
     if (room->is_full)
         return act_begin(visit, "defragmenting, because the cluster is full and rejects writes");
-    return act_begin(visit, "defragmenting, because a database of %.1f MiB has %.1f MiB in use; the quota is %.1f MiB",
+    return act_begin(visit,
+                     "defragmenting, because a database file takes %.1f MiB but holds only %.1f MiB of data; the "
+                     "quota is %.1f MiB",
                      mib(room->size_bytes), mib(room->used_bytes), mib(room->quota_bytes));
 }
 

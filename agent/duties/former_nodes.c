@@ -51,7 +51,9 @@ void former_nodes_run(struct visit *visit)
     const char *address = running_address(resources, abandoned);
     if (found && !address)
         act_forget(visit);
-    if (!address || !act_begin(visit, "stopping the replaced node at %s, whose machine is reachable again", address))
+    if (!address ||
+        !act_begin(visit, "stopping the old node at %s, which was replaced and whose machine is reachable again",
+                   address))
         return;
     memories_error *error = NULL;
     memories_deployment_free(memories_resume(visit->context, visit->id, 0, &error));

@@ -50,7 +50,7 @@ static void judge_status(struct visit *visit)
     json_object *lag = conditions_find(visit->status, PART_ARCHIVE, CONDITION_DEGRADED);
     if (text_equals(status, "running") && judge(visit, &lagging, lag))
         incident_begin(visit_subject(visit), lagging.name, "%s",
-                       json_get_string_or(lag, "message", "the backup archive is behind"));
+                       json_get_string_or(lag, "message", "the backup archive is behind the live data"));
 }
 
 void health_run(struct visit *visit)

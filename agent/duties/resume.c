@@ -57,7 +57,7 @@ static bool note_failure(struct visit *visit)
         if (json_says(event, "event", "failed"))
             error = json_get(event, "detail");
     const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
-    AUTO_FREE char *text = text_format("%s%s%s", message ? message : "the deployment's events show why",
+    AUTO_FREE char *text = text_format("%s%s%s", message ? message : "`memories events` shows the cause",
                                        cause ? ": " : "", cause ? cause : "");
     return events && text && !json_set_string(visit->state, "failure", text) &&
            !json_set_bool(visit->state, "is_retryable", json_get_bool(error, "retryable", false));
@@ -116,8 +116,9 @@ static void tell_failure(const struct visit *visit, struct resume_decision decis
 {
     incident_begin(visit_subject(visit), visit->duty, "the last %s failed: %s; %s: memories resume %s",
                    name_of_work(visit), json_get_string(visit->state, "failure"),
-                   decision.step == RESUME_AFTER_GRACE ? "the agent may retry for some hours, or you can retry with"
-                                                       : "fix the cause, and continue with",
+                   decision.step == RESUME_AFTER_GRACE
+                       ? "the agent may retry during the next few hours, or you can retry now with"
+                       : "fix the cause, and continue with",
                    visit->id);
 }
 
@@ -139,7 +140,7 @@ static void resume(struct visit *visit, const struct unfinished_work *work)
 {
     static const char *const ends[] = {
         [WORK_INTERRUPTED] = "was interrupted",
-        [WORK_UNWATCHED] = "no command waited for",
+        [WORK_UNWATCHED] = "ended without waiting until the nodes were healthy",
         [WORK_FAILED] = "failed",
     };
     /* The agent always waits for its own work, unless it is killed. */

@@ -50,13 +50,13 @@ static json_object *ask_decision(const struct visit *visit, memories_error **err
 }
 
 struct load_text {
-    char text[80];
+    char text[96];
 };
 
 static struct load_text describe_load(json_object *decision)
 {
     struct load_text load;
-    snprintf(load.text, sizeof load.text, "the load is %.1f %% and the target is %g %%",
+    snprintf(load.text, sizeof load.text, "the load is %.1f %% and the autoscaling target is %g %%",
              json_get_double(decision, "utilization"), json_get_double(decision, "target"));
     return load;
 }
@@ -105,7 +105,7 @@ static void stay(struct visit *visit, json_object *decision)
     bool is_at_limit = count >= json_get_int(decision, "max", 0) &&
                        json_get_double(decision, "utilization") > json_get_double(decision, "target");
     if (is_at_limit && may_remark(visit, "at_limit_ms"))
-        visit_remark(visit, "%s, but the configuration allows no more than these %" PRId64 " nodes",
+        visit_remark(visit, "%s, but the configuration allows no more than the current %" PRId64 " nodes",
                      describe_load(decision).text, count);
     if (!act_attempts(visit) || visit_has_lasted(visit, "calm_ms", CALM_MS))
         forget_attempts(visit);
@@ -142,7 +142,7 @@ static void follow(struct visit *visit, json_object *decision)
     else if (visit_is_undisturbed(visit))
         change(visit, decision);
     else if (may_remark(visit, "waiting_ms"))
-        visit_remark(visit, "%s, but the number of nodes stays until all of them are healthy",
+        visit_remark(visit, "%s, but the deployment is not scaled until all of its nodes are healthy",
                      describe_load(decision).text);
 }
 

@@ -66,7 +66,7 @@ static bool begin_healing(struct visit *visit)
         visit_again_within(visit, json_get_int(visit->state, "off_since_ms", 0) + after_ms - visit->now_ms);
         return false;
     }
-    return act_begin(visit, "starting the nodes, which have been off for %s without `memories stop`",
+    return act_begin(visit, "starting the nodes, which have been off for %s although nobody ran `memories stop`",
                      clock_duration_text(llabs(visit->now_ms - json_get_int(visit->state, "off_since_ms", 0))).text);
 }
 

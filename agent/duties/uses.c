@@ -26,7 +26,7 @@ void uses_run(struct visit *visit)
             incident_end(visit_subject(visit), key);
     }
     incidents_dismiss(visit_subject(visit), PREFIX, kept,
-                      runs ? "the other deployment is no longer used"
+                      runs ? "this deployment no longer uses the other deployment"
                            : "the deployment is no longer supposed to be running");
 }
 

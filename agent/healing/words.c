@@ -17,8 +17,9 @@ static const struct {
     bool names_node; /* the command has --node */
 } refusals[DECISION_COUNT] = {
     [DECISION_UNREACHED] = { "healing/unreached",
-                             "the provider reports the machines as healthy, so the agent's machine may have lost its "
-                             "connection",
+                             "the provider reports the nodes' machines as healthy, so the agent's machine may have "
+                             "lost "
+                             "its connection to them",
                              "find the cause with `memories status`; on a cloud, if this machine's address has "
                              "changed, allow the new address with",
                              "update", false },
@@ -34,9 +35,12 @@ static const struct {
                           "if an interruption is acceptable, restart the node with", "restart", true },
     [DECISION_ONLY_COPY] = { "healing/only-copy",
                              "replacing the node would lose data of which no other node has a copy",
-                             "to discard that data, or before `memories restore`, replace the node with", "heal",
-                             true },
-    [DECISION_UNSAVED] = { "healing/unsaved", "a restart may destroy the last copy of data that is otherwise lost",
+                             "if you accept losing that data, or will run `memories restore` afterwards, replace the "
+                             "node "
+                             "with",
+                             "heal", true },
+    [DECISION_UNSAVED] = { "healing/unsaved",
+                           "the node may hold the last copy of lost data, and a restart may destroy that copy",
                            "save the data as `memories status` describes, and then restart the node with", "restart",
                            true },
     [DECISION_NO_HELP] = { "healing/no-help", "the repairs that the agent is allowed to make have not helped",
@@ -44,14 +48,19 @@ static const struct {
     [DECISION_ENDED] = { "healing/ended", "a program has exited and is not configured to restart",
                          "find the cause with `memories logs`, and start the program again with", "restart", true },
     [DECISION_UNSTARTED] = { "healing/waiting",
-                             "a program is waiting for its files, or for a command that must run first",
+                             "a program on the node can't start until its files have arrived or a preceding command "
+                             "has "
+                             "run",
                              "see the details with `memories status`, and continue with", "resume", false },
-    [DECISION_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause of the failure",
+    [DECISION_UNTRIED] = { "healing/untried",
+                           "the configuration of the last update has not run successfully yet, and may be the cause of "
+                           "the failure",
                            "correct the update, or roll back with", "update --rollback", false },
     [DECISION_OUTDATED] = { "healing/outdated",
-                            "the node's operating system has changed since the build or the database was "
+                            "the node's operating system has changed since the application was built or the database "
+                            "was "
                             "created",
-                            "a restart can't help; see the remedy with", "status", false },
+                            "restarting the node would not help; see how to fix the problem with", "status", false },
 };
 
 const char *refusal_key(enum decision refusal)
@@ -68,7 +77,7 @@ static const char *in_spite_of(const struct patient *patient)
         return " in spite of a replacement";
     if (json_get_int(patient->history, "restarts", 0))
         return " in spite of a restart";
-    return json_get_int(patient->history, "starts", 0) ? " in spite of a start" : "";
+    return json_get_int(patient->history, "starts", 0) ? " in spite of an attempt to start it" : "";
 }
 
 /* "node1, which has been lost for 2m, and node2, which …". Returns the first of them. */

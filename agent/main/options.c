@@ -75,8 +75,8 @@ static bool is_url(const char *text, const char *scheme)
 static char *read_url(const char *option, const char *path)
 {
     if (path && (is_url(path, "https://") || is_url(path, "http://")))
-        wrong_usage("%s requires the name of a file that contains the URL, because other users can read a command "
-                    "line",
+        wrong_usage("%s requires the name of a file that contains the URL, not the URL itself, because other "
+                    "users can read a command line",
                     option);
     char *url = NULL;
     struct problem problem;

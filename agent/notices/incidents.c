@@ -50,8 +50,10 @@ static void write_book(void)
     if (!failed)
         failed = ledger_write(&book.ledger, text);
     if (failed && !book.is_unwritten)
-        log_line(LOG_WARNING, NULL, "can't write %s.*: %s; incidents are kept in memory meanwhile", book.ledger.path,
-                 strerror(failed));
+        log_line(LOG_WARNING, NULL,
+                 "can't write the incident files %s.*: %s; incidents are kept in memory until writing works "
+                 "again",
+                 book.ledger.path, strerror(failed));
     book.is_unwritten = failed != 0;
     book.has_changed = false;
 }
@@ -82,8 +84,8 @@ static json_object *read_document(void)
 {
     AUTO_FREE char *text = ledger_read(&book.ledger);
     if (!text && errno != ENOENT)
-        log_line(LOG_WARNING, NULL, "can't read %s.*: %s; open incidents will be reported again", book.ledger.path,
-                 errno == EBADMSG ? "the files are damaged" : strerror(errno));
+        log_line(LOG_WARNING, NULL, "can't read the incident files %s.*: %s; open incidents will be reported again",
+                 book.ledger.path, errno == EBADMSG ? "the files are damaged" : strerror(errno));
     return text ? json_tokener_parse(text) : json_object_new_object();
 }
 

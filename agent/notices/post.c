@@ -154,7 +154,8 @@ static void deliver(const char *route, json_object *delivery)
     if (strcmp(route, ROUTE_EVENTS) == 0)
         conclude(route, delivery, remarks_deliver(&post.remarks, json_get(delivery, "notice"), reason), reason);
     else if (address && !mime_is_address(address))
-        conclude(route, delivery, OUTCOME_REFUSED, "the recipient is not an address like operator@example.com");
+        conclude(route, delivery, OUTCOME_REFUSED,
+                 "the recipient is not a valid e-mail address, such as operator@example.com");
     else if (address || json_get_string(delivery, "url"))
         send_courier(route, delivery);
     else if (json_object_object_get_ex(delivery, "url", NULL))

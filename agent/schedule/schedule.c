@@ -196,8 +196,8 @@ static void note_stuck(struct schedule *schedule, const struct deployment *deplo
     AUTO_FREE char *key = text_format(LANE_STUCK_KEY "%s", lane_name(job->lane));
     if (key && deployment->record && !json_get(deployment->record, "holder"))
         incident_begin((struct subject){ .record = deployment->record }, key,
-                       "the agent's pass for %s has been running for %s, and blocks the next pass (a pass is one "
-                       "periodic run of these tasks; look for a disk or a program that hangs, or restart the agent)",
+                       "the agent's periodic pass for %s has been running for %s, and blocks the next pass (look "
+                       "for a disk or a program that hangs, or restart the agent)",
                        lane_name(job->lane), clock_duration_text(clock_monotonic_ms() - job->began_ms).text);
 }
 

@@ -26,7 +26,8 @@ static bool read_file(const struct unit *unit, char **text)
     if (text_file_read(unit->path, text, &problem))
         return complain("can't read %s: %s", unit->path, problem.message);
     return unit_text_is_generated(*text) ||
-           complain("%s masks the unit, or was not written by --install\nThe file was not changed; move it away first.",
+           complain("%s masks the systemd unit, or was not written by --install\nThe file was not changed; move "
+                    "it away first.",
                     unit->path);
 }
 
@@ -192,6 +193,6 @@ int uninstall_unit(const struct settings *settings)
         return EXIT_FAILURE;
     wrap_printf(stdout, "Removed %s\nThe deployments keep running, but no agent manages them.\n", unit.path);
     if (access(unit.environment_path, F_OK) == 0)
-        wrap_printf(stdout, "Your %s is left as it is.\n", unit.environment_path);
+        wrap_printf(stdout, "Your environment file %s was not removed.\n", unit.environment_path);
     return EXIT_SUCCESS;
 }

@@ -70,8 +70,8 @@ void saved_write(struct saved *saved, const char *id)
     set_text(saved, STEAL(text));
     int failed = file_replace(saved->path, saved->text);
     if (failed && !saved->is_unwritten)
-        log_line(LOG_WARNING, id, "can't write %s: %s; the state is kept in memory meanwhile", saved->path,
-                 strerror(failed));
+        log_line(LOG_WARNING, id, "can't write %s: %s; the agent keeps its state in memory until writing works again",
+                 saved->path, strerror(failed));
     saved->is_unwritten = failed != 0;
 }
 

@@ -49,8 +49,8 @@ static int read_token(const char *path, char **token, struct problem *problem)
     if (strlen(*token) >= TOKEN_LENGTH_LEAST && !(*token)[strspn(*token, TOKEN_CHARACTERS)])
         return 0;
     return FAIL(problem,
-                "the token %s: expected at least %d letters, digits and - . _ ~ + / =; remove the file and restart "
-                "the agent to generate a new token",
+                "the token in %s is invalid: expected at least %d letters, digits and - . _ ~ + / =; remove "
+                "the file and restart the agent to generate a new token",
                 path, TOKEN_LENGTH_LEAST);
 }
 
@@ -68,7 +68,7 @@ static int add_token(const struct settings *settings, const char *name, const ch
         return problem->status;
     if (tokens->count == index)
         return FAIL(problem,
-                    "the token %s is the same as the status page's token; remove the file to generate a new "
+                    "the token in %s is the same as the status page's token; remove the file to generate a new "
                     "token",
                     path);
     tokens->items[index].right = RIGHT_READ;
@@ -107,7 +107,10 @@ int access_announce(const struct settings *settings, const char *url)
     AUTO_FD int fd = failed ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (fd >= 0 && fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK }) == 0)
         return steal_fd(&fd);
-    log_line(LOG_WARNING, NULL, "%s/" URL_FILE ": %s; so --link won't find the page: sign in with " PAGE_TOKEN_FILE,
+    log_line(LOG_WARNING, NULL,
+             "%s/" URL_FILE
+             ": %s; `memories agent --link` won't find the status page, so sign in with the token in the "
+             "file " PAGE_TOKEN_FILE,
              settings->directory, strerror(failed ? failed : errno));
     return -1;
 }

@@ -24,9 +24,10 @@ struct slot {
 };
 
 static const char *const busy_messages[CONTEXT_USE_COUNT] = {
-    [CONTEXT_FOR_STORE] = "the agent is reading the store for too many pages at the same time; try again shortly",
+    [CONTEXT_FOR_STORE] =
+        "too many status pages are reading the deployment records at the same time; try again shortly",
     [CONTEXT_FOR_PROVIDER] = "the agent is waiting for too many responses from providers; try again shortly",
-    [CONTEXT_FOR_LOGS] = "the agent is following logs for too many pages; close one of them in your browser",
+    [CONTEXT_FOR_LOGS] = "too many status pages are following logs; close one of them in your browser",
 };
 
 static const struct settings *agent_settings;

@@ -42,8 +42,8 @@ const char *web_read_address(const char *text, struct endpoint *address)
     if (!whole || !endpoint_parse(whole, address))
         return "expected PORT or ADDRESS:PORT, such as 9470 or [::1]:9470";
     if (!endpoint_is_loopback(address))
-        return "the status page has no TLS, so it is served on loopback only; from another machine, reach it with "
-               "ssh -L";
+        return "the status page has no TLS, so it is served on loopback only; from another machine, reach "
+               "it through an SSH tunnel (ssh -L)";
     if (address->family == AF_UNSPEC)
         *address = (struct endpoint){ .host = DEFAULT_HOST, .family = AF_INET, .port = address->port };
     if (is_any_port)

@@ -164,7 +164,8 @@ int run_action(struct program *program)
     memories_error *error = NULL;
     if (program->settings.argument_count == 1) {
         if (program_has(program, OPTION_SECRET_ARGUMENT))
-            return report_usage(program, "--secret needs the name of an action");
+            return report_usage(
+                program, "--secret passes an argument to an action, so the command also needs the name of an action");
         char *list = memories_actions(program->context, words[0], &error);
         return print_answer(program, list, error, print_actions);
     }

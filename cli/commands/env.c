@@ -79,7 +79,8 @@ static void advise_on_mcp(const struct program *program, json_object *document)
     }
     if (settings.failed)
         return;
-    puts("# For an assistant that speaks MCP by stdio, add to its settings (man memories-mcp):");
+    puts("# To connect an AI assistant over MCP (stdio), add this to the assistant's settings (see "
+         "man memories-mcp):");
     put("# ");
     put(settings.data);
     puts("]}}}");

@@ -36,8 +36,8 @@ static int run_words(const struct program *program, json_object *words, bool has
     execvp(command[0], (char **)command);
     int reason = errno;
     return report_problem(program, reason == ENOENT ? EXIT_NO_PROGRAM : EXIT_NOT_EXECUTABLE,
-                          reason == ENOENT ? "install it on this machine" : NULL, "can't run %s: %s", command[0],
-                          strerror(reason));
+                          reason == ENOENT ? "install the program on this machine" : NULL, "can't run %s: %s",
+                          command[0], strerror(reason));
 }
 
 /* Takes the library's answer over, or the error if there is none. */

@@ -16,7 +16,7 @@ static int print_result(struct program *program, json_object *result)
         print_field(json_get_string(one, "file"), json_get_string(one, "text"));
 
     fflush(stdout);
-    report_advice(program, "check these guesses, and then run%s: memories deploy",
+    report_advice(program, "check the settings that were guessed above, and then run%s: memories deploy",
                   program->settings.argument_count ? " in that directory" : "");
     return EXIT_OK;
 }

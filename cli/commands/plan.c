@@ -240,7 +240,8 @@ static void print_replaced_programs(json_object *plan)
         return;
     FILE *stream = print_is_for_person() ? stdout : stderr;
     text_format_line(stream, stream == stdout ? "" : NOTE_LEAD("note"),
-                     "the update replaces these programs on the nodes if this installation has another build: %s",
+                     "the update replaces these programs on the nodes if the installed memories has a different "
+                     "build of them: %s",
                      names);
 }
 

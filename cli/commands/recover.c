@@ -72,7 +72,8 @@ int run_recover(struct program *program)
     if (settings->argument_count == 0)
         return list_found(program);
     if (settings->argument_count == 1)
-        return report_usage(program, "recover %s needs FILE, the configuration that it was deployed with",
+        return report_usage(program,
+                            "recover %s needs FILE, the configuration file that the deployment was created with",
                             settings->arguments[0]);
     int code = configuration_open(program, settings->arguments[1], &config);
     if (code != EXIT_OK)

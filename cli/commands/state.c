@@ -27,7 +27,8 @@ static const struct {
                NULL },
     [JOIN] = { "join", "ADDRESS", "Joined", NULL, NULL },
     [LEAVE] = { "leave", NULL, "Left", NULL,
-                "Remove this machine's keys? To get them back, you will need the shared state and its passphrase." },
+                "Remove this machine's keys to the shared state? To get them back, you will need access to "
+                "the shared state and its passphrase." },
     [PUSH] = { "push", "ID", "Pushed", NULL, NULL },
     [PULL] = { "pull", "ID", "Pulled", "The deployment is now stored only on this machine.", NULL },
     [REKEY] = { "rekey", NULL, "Rekeyed",
@@ -35,12 +36,12 @@ static const struct {
                 "join ADDRESS",
                 NULL },
     [FORGET] = { "forget", "ID", "Forgotten",
-                 "No node was changed. Unless somebody has pulled the deployment, adopt it with: memories recover ID "
-                 "FILE --name NAME",
+                 "No node was changed. Unless somebody has moved the deployment to their machine with `state "
+                 "pull`, you can manage it again with: memories recover ID FILE --name NAME",
                  "Remove the deployment's records, secrets and releases from the shared state, for the whole team?" },
     [RESET] = { "reset", NULL, "Reset to",
-                "Restart the agent if it runs on this machine. The nodes may differ from the records until the next "
-                "update.",
+                "Restart the agent if it runs on this machine. Until the next `memories update`, the nodes "
+                "may differ from what the deployment records say.",
                 "Discard the changes that exist only in this machine's cache?" },
 };
 

@@ -68,7 +68,7 @@ static void print_list(struct form_label *label, struct form_state state, json_o
     for (size_t i = 0; i < MIN(count, LISTED_MAX); i++)
         form_row(label, state, "%s", key ? json_get_string_or(json_at(items, i), key, "-") : json_string_at(items, i));
     if (count > LISTED_MAX)
-        form_row(label, NO_STATE, "and %zu more, which --json lists", count - LISTED_MAX);
+        form_row(label, NO_STATE, "and %zu more (--json lists all of them)", count - LISTED_MAX);
 }
 
 /* ---- The deployment ---- */
@@ -496,7 +496,8 @@ static void print_maintenance(json_object *status)
         form_row(LABEL("Maintenance"), DOUBTFUL("on"), ": visitors get status 503 (turned on %s)",
                  time_of(page, "since").text);
     else if (page)
-        form_row(LABEL("Maintenance"), DOUBTFUL("incomplete"), ": not every gateway confirms that the page is %s",
+        form_row(LABEL("Maintenance"), DOUBTFUL("incomplete"),
+                 ": not every gateway confirms that the maintenance page is %s",
                  json_get_string_or(page, "wanted", "on"));
 }
 

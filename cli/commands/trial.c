@@ -110,7 +110,8 @@ static int confirm(struct program *program, json_object *offer)
     if (is_agreed)
         return EXIT_OK;
     if (!has_work(offer))
-        return report_problem(program, EXIT_FAILED, "add --yes to write a report of the reasons",
+        return report_problem(program, EXIT_FAILED,
+                              "add --yes to write a report that explains why each stage is skipped",
                               "no stage of the trial can run");
     if (confirm_can_ask(program) && confirm_ask("continue?"))
         return EXIT_OK;

@@ -194,8 +194,8 @@ static uint32_t ask_for_takeover(struct program *program, const struct origin *o
     if (!address || !resembles_original(program, origin, backup, config))
         return 0;
 
-    bool takes = confirm_ask("take over the archive at %s, so that the original can't write there any more? Answer yes "
-                             "to replace a lost server, and no for a rehearsal.",
+    bool takes = confirm_ask("take over the archive at %s, so that the original deployment can't write there any more? "
+                             "Answer yes to replace a lost server, and no for a restore test.",
                              address);
     return takes ? MEMORIES_TAKE_OVER_ARCHIVE : MEMORIES_LEAVE_ARCHIVE;
 }
@@ -230,7 +230,9 @@ int run_update(struct program *program)
     memories_error *error = NULL;
     AUTO_CONFIG memories_config *config = NULL;
     if (settings->argument_count < 2 && program_has(program, OPTION_ENV))
-        return report_usage(program, "--env selects an environment of a file: memories update ID FILE --env NAME");
+        return report_usage(
+            program, "--env selects an environment in a configuration file, so FILE is required: memories update "
+                     "ID FILE --env NAME");
     if (settings->argument_count < 2 && !program_has(program, OPTION_SET) && !program_has(program, OPTION_SECRET) &&
         !program_has(program, OPTION_SECRETS_FILE) && !program_has(program, OPTION_ALLOW_DOWNGRADE) &&
         !program_has(program, OPTION_TAKE_OVER_ARCHIVE) && !program_has(program, OPTION_REPAIR) &&

@@ -199,7 +199,8 @@ static const char *resolve(const struct parts *parts, time_t wall, int64_t *us)
     if (is_found)
         return NULL;
     if (is_abbreviated)
-        return "names a time zone that this machine did not use on that date: write UTC, +01:00 or Europe/Berlin";
+        return "has a time zone abbreviation that does not match this machine's time zone on that date: "
+               "write UTC, +01:00 or Europe/Berlin";
     return "did not occur, because the clocks were set forward";
 }
 
@@ -220,7 +221,7 @@ static const char *parse_parts(const char *at, time_t now, int64_t *us)
         read_word(&word, "am") || read_word(&word, "pm"))
         return NOT_A_TIME;
     if (!(parts.given & CLOCK))
-        return day ? "is a whole day: add the time, such as 14:05" : NOT_A_TIME;
+        return day ? "is a whole day, not a point in time: add the time of day, such as 14:05" : NOT_A_TIME;
     if (!*parts.zone && (read_word(&word, "Z") || read_word(&word, "UTC") || read_word(&word, "GMT")))
         read_offset(&(const char *){ "+0" }, &parts);
     AUTO_FREE char *own_zone = NULL;

@@ -24,7 +24,7 @@ static void resume(memories_context *context, char **arguments, memories_error *
 {
     struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
     purpose.program = PROGRAM;
-    purpose.reason = "starting what an interrupted command has stopped";
+    purpose.reason = "restarting the services that an interrupted command left stopped";
     purpose.revision = strtoull(arguments[REVISION], NULL, 10);
     if (memories_context_set_purpose(context, &purpose, error))
         return;

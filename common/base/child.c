@@ -267,7 +267,7 @@ static void reap(struct run *run)
         memmove(result->words, whole + 1, strlen(whole));
     if (status == -1 && !*result->words)
         snprintf(result->words, sizeof result->words,
-                 "its exit status is unknown, because this program ignores SIGCHLD");
+                 "the child process's exit status is unknown, because the parent process ignores SIGCHLD");
 }
 
 /* Whether the program is over. It is ended if it is late or not wanted any more. */

@@ -22,8 +22,8 @@ int argument_flags(uint32_t flags, uint32_t known, memories_error **error)
     if (!(flags & ~known))
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "pass only flags from this version's memories/memories.h, or install the version that has "
-                           "the flags",
+                           "pass only flags from this version's memories/memories.h, or install a version of memories "
+                           "that supports these flags",
                            "this version of memories does not support the flag 0x%x in this call", flags & ~known);
 }
 
@@ -47,9 +47,11 @@ int argument_options(void *options, size_t size, size_t least, const void *given
                                "initialize the struct with its defaults macro, which sets `size`",
                                "struct %s can't have a size of %u bytes", name, given_size);
     if (given_size > size && !is_zero((const unsigned char *)given + size, given_size - size))
-        return error_with_hint(error, MEMORIES_INVALID,
-                               "install the version that the program was built with, or leave those fields unset",
-                               "struct %s has fields set that this version of memories does not support", name);
+        return error_with_hint(
+            error, MEMORIES_INVALID,
+            "install the version of memories that the program was built with, or leave the unsupported "
+            "fields unset",
+            "struct %s has fields set that this version of memories does not support", name);
     memcpy(options, given, given_size < size ? given_size : size);
     memcpy(options, &(uint32_t){ (uint32_t)size }, sizeof given_size);
     return 0;

@@ -91,13 +91,13 @@ static int check_directory(const char *path, memories_error **error)
     if (info.st_uid != geteuid()) {
         AUTO_FREE char *owner = user_name(info.st_uid);
         error_set(error, MEMORIES_DENIED, "%s belongs to %s", path, owner ? owner : "another user");
-        error_hint(error, "run the command as that user, or use a directory that you own (--state-dir, "
+        error_hint(error, "run the command as the directory's owner, or use a directory that you own (--state-dir, "
                           "MEMORIES_STATE_DIR); docs/operating/team.md explains how to share deployments");
         return MEMORIES_DENIED;
     }
     if (info.st_mode & (S_IWGRP | S_IWOTH)) {
         error_set(error, MEMORIES_DENIED, "%s is writable by other users", path);
-        error_hint(error, "its mode must be 0700: chmod go-w %s", path);
+        error_hint(error, "the directory's mode must be 0700: chmod go-w %s", path);
         return MEMORIES_DENIED;
     }
     return 0;
@@ -140,6 +140,6 @@ int directory_remove(const char *path, memories_error **error)
     if (fault.step != FS_CROSSING_MOUNT)
         return error_set_errno(error, number, "can't %s %s in %s", fault.step == FS_OPENING ? "open" : "remove",
                                fault.name, path);
-    return error_with_hint(error, MEMORIES_CONFLICT, "unmount it and try again", "%s in %s is a mount point",
-                           fault.name, path);
+    return error_with_hint(error, MEMORIES_CONFLICT, "unmount the file system that is mounted there, and try again",
+                           "%s in %s is a mount point", fault.name, path);
 }

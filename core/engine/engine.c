@@ -106,7 +106,7 @@ static bool release_all(struct executor *executor)
     release(executor, NULL);
     struct engine_event event = {
         .kind = MEMORIES_EVENT_WARNING,
-        .text = "all nodes are changed at the same time, because something that they need changes too"
+        .text = "all nodes are changed at the same time, because a resource that they depend on changes too"
     };
     if (engine->on_event)
         engine->on_event(&event, engine->user_data);
@@ -355,7 +355,9 @@ static struct plan *make_plan(struct engine *engine, json_object *desired, json_
 
 static int does_not_settle(const struct engine *engine, const struct plan_operation *operation, memories_error **error)
 {
-    error_set(error, MEMORIES_INTERNAL, "%s does not converge: after %d rounds, %s of %s is still pending (%s)",
+    error_set(error, MEMORIES_INTERNAL,
+              "%s does not reach its planned state: after %d rounds of changes, the %s operation on %s is "
+              "still pending (%s)",
               engine->deployment, ROUNDS_MAX, operation_name(operation->kind), operation->key, operation->reason);
     error_hint(error, "this is a defect of the provider %s", engine->provider->name);
     return MEMORIES_INTERNAL;

@@ -181,8 +181,8 @@ static bool is_under_way(enum operation_kind kind, uint32_t state, bool polled)
 static memories_error *wrong_state(const struct task *task, uint32_t state)
 {
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_FAILED, "%s of %s ended in the state %s", operation_name(task->operation->kind),
-              task->key, state_name(state));
+    error_set(&error, MEMORIES_FAILED, "the %s operation on %s ended in the state %s",
+              operation_name(task->operation->kind), task->key, state_name(state));
     error_where(&error, "%s", task->key);
     error_deployment_hint(&error, "see the logs with: memories logs; run the command again to continue");
     return error;
@@ -191,8 +191,9 @@ static memories_error *wrong_state(const struct task *task, uint32_t state)
 static memories_error *too_late(const struct engine *engine, const struct task *task)
 {
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_TIMEOUT, "%s of %s did not finish within %lld s", operation_name(task->operation->kind),
-              task->key, (long long)(engine_timeout_ms(engine, task->type) / 1000));
+    error_set(&error, MEMORIES_TIMEOUT, "the %s operation on %s did not finish within %lld s",
+              operation_name(task->operation->kind), task->key,
+              (long long)(engine_timeout_ms(engine, task->type) / 1000));
     error_where(&error, "%s", task->key);
     if (task->progress)
         error_cause(&error, "%s", task->progress);

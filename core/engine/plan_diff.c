@@ -133,7 +133,8 @@ static void judge_existing(struct planner *planner, struct plan_item *item, cons
     compare_inputs(planner, item);
 
     if (item->fate == FATE_KEEP && text_equals(doubt, "update")) {
-        decide(item, can_update ? FATE_UPDATE : FATE_REPLACE, REASON_UPDATE_UNFINISHED, "its update was not finished");
+        decide(item, can_update ? FATE_UPDATE : FATE_REPLACE, REASON_UPDATE_UNFINISHED,
+               "the previous update was not finished");
         item->needs_restart = true;
     }
     if (item->fate == FATE_KEEP && can_update)

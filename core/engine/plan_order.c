@@ -119,7 +119,8 @@ static int check_order(const struct plan *plan, memories_error **error)
 
     AUTO_FREE char *listed = buffer_take(&text);
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "apply the changes in two steps: first without the new dependency, then with it",
+                           "apply the changes in two updates: the first without the new dependency between the "
+                           "resources, and the second with it",
                            "these changes depend on each other: %s", listed ? listed : "");
 }
 

@@ -42,7 +42,8 @@ static int find_output(json_object *outputs, const struct reference *reference, 
     json_object *output = NULL;
     if (!json_object_is_type(outputs, json_type_object) ||
         !json_object_object_get_ex(outputs, reference->name, &output))
-        return error_set(error, MEMORIES_INTERNAL, "the output %s of %s is needed, but the resource has no such output",
+        return error_set(error, MEMORIES_INTERNAL,
+                         "the output \"%s\" of the resource %s is needed, but the resource has no such output",
                          reference->name, reference->key);
     *resolved = json_ref(output);
     return 0;

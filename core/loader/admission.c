@@ -40,8 +40,8 @@ static char *advice_of(json_object *record, bool is_new)
     if (!is_asked && !json_find_true(json_get(spec, "nodes"), "public_ip"))
         return NULL;
     return is_asked || is_new || is_unasked()
-               ? strdup("add this machine to network.operators")
-               : text_format("memories %s %s allows access from this machine",
+               ? strdup("add this machine's IP address to `network.operators`")
+               : text_format("`memories %s %s` allows access from this machine",
                              json_get(record_choices(record), "team") ? "status" : "update", record_id(record));
 }
 

@@ -113,8 +113,8 @@ static memories_error *defect_error(const struct memories_call *call, const char
 {
     memories_error *error = NULL;
     AUTO_FREE char *text = text_vformat(format, arguments);
-    error_set(&error, MEMORIES_INTERNAL, "the plugin %s %s is defective: slot %s %s", plugin_kind_name(call->plugin->kind),
-              call->plugin->name, call->slot, text ? text : "broke a rule");
+    error_set(&error, MEMORIES_INTERNAL, "the plugin %s %s is defective: slot %s %s",
+              plugin_kind_name(call->plugin->kind), call->plugin->name, call->slot, text ? text : "broke a rule");
     error_where(&error, "%s", call->plugin->path ? call->plugin->path : call->plugin->name);
     error_hint(&error, "report this to the plugin's author%s%s; the configuration is not at fault",
                call->plugin->homepage ? ": " : "", call->plugin->homepage ? call->plugin->homepage : "");
@@ -170,7 +170,7 @@ static void check_code(struct memories_call *call, int32_t code)
     if (code > 0)
         call_defect(call, "returned %d, expected 0 or a negative code", code);
     else if (code < MEMORIES_INTERNAL)
-        call_defect(call, "returned %d, which is not a code of memories/plugin.h", code);
+        call_defect(call, "returned %d, which is not an error code defined in memories/plugin.h", code);
     else if (!code && call->failure && !was_stopped(call))
         call_defect(call, "returned 0 after it reported a failure: %s", memories_error_message(call->failure));
     else if (code && !call->failure && code != MEMORIES_NO_MEMORY &&
@@ -189,15 +189,15 @@ static int verdict(struct memories_call *call, int32_t code, memories_error **er
     if (code == MEMORIES_NO_MEMORY)
         return error_no_memory(error);
     if (code)
-        error_set(error, code, "%s of %s %s was stopped on request", call->slot, plugin_kind_name(call->plugin->kind),
-                  call->plugin->name);
+        error_set(error, code, "the callback %s of %s %s was stopped on request", call->slot,
+                  plugin_kind_name(call->plugin->kind), call->plugin->name);
     return code;
 }
 
 static const struct call_environment no_environment;
 
-/* When a call is to end for the caller's time limit; 0: never. A call that begins after the limit, to clean up, gets the
- * same grace period. */
+/* When a call is to end for the caller's time limit; 0: never. A call that begins after the limit, to clean up, gets
+ * the same grace period. */
 static int64_t expiry_ms(const struct plugin *plugin, const struct call_environment *environment, const char *slot)
 {
     enum { GRACE_MS = 10000 };
@@ -360,7 +360,7 @@ void operation_answer_clear(struct operation_answer *answer)
 /* Gives an error to each operation without an answer: the error of the whole batch, or that the plugin has forgotten
  * it. Returns their number. */
 static size_t answer_the_rest(const struct plugin *plugin, const struct invocation *invocation,
-                            struct operation_answer *answers, const memories_error *failure)
+                              struct operation_answer *answers, const memories_error *failure)
 {
     const struct memories_call call = { .plugin = plugin, .slot = invocation->slot_name };
     size_t forgotten = 0;

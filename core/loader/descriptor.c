@@ -22,11 +22,11 @@ static enum load_failure check_version(const char *path, unsigned major, unsigne
 {
     if (major != MEMORIES_ABI_MAJOR)
         return refuse(LOAD_OTHER_MAJOR, path,
-                      "use a build of this plugin for the plugin ABI of this version of memories", error,
-                      "it was built for plugin ABI %u.%u, expected %u.x", major, minor, MEMORIES_ABI_MAJOR);
+                      "use a build of this plugin that matches the plugin ABI of this version of memories", error,
+                      "the plugin was built for plugin ABI %u.%u, expected %u.x", major, minor, MEMORIES_ABI_MAJOR);
     if (needed_minor > MEMORIES_ABI_MINOR)
         return refuse(LOAD_NEEDS_NEWER_CORE, path, "upgrade memories, or use an older version of this plugin", error,
-                      "it requires plugin ABI %u.%u or later, but this version of memories has %u.%u", major,
+                      "the plugin requires plugin ABI %u.%u or later, but this version of memories has %u.%u", major,
                       needed_minor, MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
     return LOAD_OK;
 }
@@ -51,27 +51,29 @@ enum load_failure descriptor_check_name(const char *path, uint32_t kind, const c
                                ? text_format("the plugin's file must be named %s-%s.so", plugin_kind_name(kind), name)
                                : NULL;
     return refuse(LOAD_NAME_MISMATCH, path, hint ? hint : defect_hint, error,
-                  "it identifies itself as %s \"%.40s\", but its file name says %s \"%s\"", plugin_kind_name(kind),
-                  name, plugin_kind_name(file->kind), file->name);
+                  "the plugin identifies itself as %s \"%.40s\", but its file name says %s \"%s\"",
+                  plugin_kind_name(kind), name, plugin_kind_name(file->kind), file->name);
 }
 
 static enum load_failure check_head(const char *path, const struct memories_plugin_descriptor *descriptor,
                                     memories_error **error)
 {
     if (descriptor->magic != MEMORIES_PLUGIN_MAGIC)
-        return refuse(LOAD_NOT_A_PLUGIN, path, defect_hint, error, "its descriptor begins with 0x%08x, expected 0x%08x",
-                      descriptor->magic, MEMORIES_PLUGIN_MAGIC);
+        return refuse(LOAD_NOT_A_PLUGIN, path, defect_hint, error,
+                      "the plugin's descriptor begins with 0x%08x, expected 0x%08x", descriptor->magic,
+                      MEMORIES_PLUGIN_MAGIC);
     enum load_failure failure =
         check_version(path, descriptor->abi_major, descriptor->abi_minor, descriptor->abi_minor_needed, error);
     if (failure)
         return failure;
     if (descriptor->kind != MEMORIES_PLUGIN_PROVIDER && descriptor->kind != MEMORIES_PLUGIN_TOPOLOGY)
         return refuse(LOAD_NOT_A_PLUGIN, path, defect_hint, error,
-                      "its descriptor is of kind %u, expected %u (provider) or %u (topology)", descriptor->kind,
-                      MEMORIES_PLUGIN_PROVIDER, MEMORIES_PLUGIN_TOPOLOGY);
+                      "the plugin's descriptor is of kind %u, expected %u (provider) or %u (topology)",
+                      descriptor->kind, MEMORIES_PLUGIN_PROVIDER, MEMORIES_PLUGIN_TOPOLOGY);
     if (descriptor->descriptor_size < DESCRIPTOR_BYTES_1_0)
-        return refuse(LOAD_TRUNCATED, path, defect_hint, error, "its descriptor has %u bytes, expected at least %zu",
-                      descriptor->descriptor_size, DESCRIPTOR_BYTES_1_0);
+        return refuse(LOAD_TRUNCATED, path, defect_hint, error,
+                      "the plugin's descriptor has %u bytes, expected at least %zu", descriptor->descriptor_size,
+                      DESCRIPTOR_BYTES_1_0);
     return LOAD_OK;
 }
 
@@ -82,7 +84,8 @@ static enum load_failure check_texts(const char *path, const struct memories_plu
                           : !descriptor->version ? "version"
                           : !descriptor->licence ? "licence"
                                                  : NULL;
-    return missing ? refuse(LOAD_TRUNCATED, path, defect_hint, error, "its descriptor has no %s", missing) : LOAD_OK;
+    return missing ? refuse(LOAD_TRUNCATED, path, defect_hint, error, "the plugin's descriptor has no %s", missing)
+                   : LOAD_OK;
 }
 
 /* Copies the plugin's table, as far as both sides know it. The rest of the copy stays zero. */
@@ -93,16 +96,16 @@ static enum load_failure copy_ops(const char *path, const struct memories_plugin
     size_t least = provider ? PROVIDER_BYTES_1_0 : TOPOLOGY_BYTES_1_0;
     size_t known = provider ? sizeof plugin->ops.provider : sizeof plugin->ops.topology;
     if (!descriptor->ops)
-        return refuse(LOAD_TRUNCATED, path, defect_hint, error, "its descriptor has no operations");
+        return refuse(LOAD_TRUNCATED, path, defect_hint, error, "the plugin's descriptor has no table of operations");
     if (descriptor->ops_size < least)
         return refuse(LOAD_TRUNCATED, path, defect_hint, error,
-                      "its descriptor says that the operations have %u bytes, expected at least %zu",
+                      "the plugin's descriptor says that the operations have %u bytes, expected at least %zu",
                       descriptor->ops_size, least);
     uint32_t size;
     memcpy(&size, descriptor->ops, sizeof size);
     if (size < least)
-        return refuse(LOAD_TRUNCATED, path, defect_hint, error, "its operations have %u bytes, expected at least %zu",
-                      size, least);
+        return refuse(LOAD_TRUNCATED, path, defect_hint, error,
+                      "the plugin's table of operations has %u bytes, expected at least %zu", size, least);
     if (size > descriptor->ops_size)
         size = descriptor->ops_size;
     memset(&plugin->ops, 0, sizeof plugin->ops);
@@ -119,9 +122,10 @@ static enum load_failure check_slots(const char *path, const struct plugin *plug
     AUTO_FREE char *names = buffer_take(&missing);
     if (names && !*names)
         return LOAD_OK;
-    return refuse(
-        LOAD_MISSING_SLOT, path, "the plugin's author must add the callbacks that plugin.h marks as required (R)",
-        error, "it lacks operations that every %s must have: %s", plugin_kind_name(plugin->kind), names ? names : "");
+    return refuse(LOAD_MISSING_SLOT, path,
+                  "the plugin's author must add the callbacks that plugin.h marks as required (R)", error,
+                  "the plugin lacks operations that every %s must have: %s", plugin_kind_name(plugin->kind),
+                  names ? names : "");
 }
 
 enum load_failure descriptor_take(const struct memories_plugin_descriptor *descriptor,

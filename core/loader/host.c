@@ -140,7 +140,8 @@ static memories_error *take_detail(struct memories_call *call, const struct memo
         return NULL;
     }
     if (detail->code >= 0 || detail->code < MEMORIES_INTERNAL) {
-        call_defect(call, "reported an error with code %d, which is not an error code of memories/plugin.h (message: %s)",
+        call_defect(call,
+                    "reported an error with code %d, which is not an error code of memories/plugin.h (message: %s)",
                     detail->code, detail->message ? detail->message : "none");
         return NULL;
     }
@@ -182,7 +183,8 @@ static const char *host_secret(struct memories_call *call, const char *reference
         return NULL;
     }
     if (!secrets) {
-        error_set(&error, MEMORIES_NOT_FOUND, "there is no secret %s: this call has no deployment", reference);
+        error_set(&error, MEMORIES_NOT_FOUND, "there is no secret %s: this plugin call does not belong to a deployment",
+                  reference);
         call_report(call, error);
         return NULL;
     }
@@ -201,7 +203,8 @@ static int deployment_identity(struct memories_call *call, struct http_identity 
     struct secrets *secrets = environment->secrets;
     size_t bytes;
     if (!secrets)
-        return error_set(error, MEMORIES_NOT_FOUND, "there is no identity \"deployment\": this call has no deployment");
+        return error_set(error, MEMORIES_NOT_FOUND,
+                         "there is no TLS identity \"deployment\": this plugin call does not belong to a deployment");
     identity->ca_certificate = environment->get_secret(secrets, "secret:ca/certificate", &bytes, error);
     identity->certificate =
         identity->ca_certificate ? environment->get_secret(secrets, "secret:client/certificate", &bytes, error) : NULL;
@@ -240,7 +243,7 @@ static int32_t take_request(struct memories_call *call, size_t index, const stru
     else if (!request->method || !request->url)
         rule = "method and URL";
     else if (request->identity && strcmp(request->identity, "deployment"))
-        rule = "an identity that plugin.h names";
+        rule = "a TLS identity that is defined in plugin.h";
     if (rule) {
         call_defect(call, "sent HTTP request %zu without %s", index, rule);
         return MEMORIES_INTERNAL;
@@ -260,7 +263,7 @@ static int32_t send_requests(struct memories_call *call, const struct memories_h
     if (failed || (failed = call_check_lease(environment, error)))
         return failed;
     if (!environment->http)
-        return error_set(error, MEMORIES_UNSUPPORTED, "slot %s may not use HTTP", call->slot);
+        return error_set(error, MEMORIES_UNSUPPORTED, "the plugin callback %s may not use HTTP", call->slot);
     /* The router asks the provider, which may allow only one call at a time. */
     struct http_router *router = call->plugin->kind == MEMORIES_PLUGIN_PROVIDER ? NULL : environment->router;
     return http_send(environment->http, router, requests, count, identified ? &identity : NULL, environment->cancel,
@@ -272,7 +275,8 @@ static int32_t send_requests(struct memories_call *call, const struct memories_h
 static void learn_time(struct memories_call *call, const struct memories_http_request *request,
                        const struct memories_http_response *response)
 {
-    int64_t date_ms = call->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !request->identity ? http_date_ms(request, response) : 0;
+    int64_t date_ms =
+        call->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !request->identity ? http_date_ms(request, response) : 0;
     enum clock_lesson lesson = date_ms ? clock_learn(date_ms) : CLOCK_AGREES;
     if (lesson == CLOCK_AGREES)
         return;
@@ -338,13 +342,13 @@ static json_object *take_document(const char *text, memories_error **defect)
         return NULL;
     }
     if (strnlen(text, DOCUMENT_BYTES_MAX + 1) > DOCUMENT_BYTES_MAX) {
-        error_set(defect, MEMORIES_INVALID, "it is larger than %u bytes", DOCUMENT_BYTES_MAX);
+        error_set(defect, MEMORIES_INVALID, "the document is larger than %u bytes", DOCUMENT_BYTES_MAX);
         return NULL;
     }
     AUTO_JSON json_object *document = json_parse(text, "it", defect);
     if (document && json_object_is_type(document, json_type_object))
         return STEAL(document);
-    error_set(defect, MEMORIES_INVALID, "it is not a JSON object");
+    error_set(defect, MEMORIES_INVALID, "the document is not a JSON object");
     return NULL;
 }
 
@@ -383,7 +387,7 @@ static bool in_batch(struct memories_call *call, size_t index)
 {
     if (index < call->count)
         return true;
-    call_defect(call, "returned a result for operation %zu of %zu", index, call->count);
+    call_defect(call, "returned a result for operation %zu, but the batch has only %zu operations", index, call->count);
     return false;
 }
 
@@ -408,8 +412,8 @@ static int32_t host_operation_result(struct memories_call *call, size_t index, u
         return answer_with_defect(
             call, index,
             call_defect_error(call, "returned invalid outputs for %s: %s", key, memories_error_message(reason)));
-    return answer(call, index, &(struct operation_answer){
-                                   .state = state, .poll_after_ms = poll_after_ms, .outputs = document });
+    return answer(call, index,
+                  &(struct operation_answer){ .state = state, .poll_after_ms = poll_after_ms, .outputs = document });
 }
 
 static int32_t host_operation_failed(struct memories_call *call, size_t index,

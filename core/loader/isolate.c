@@ -96,7 +96,7 @@ static int32_t fail_silent(struct remote *remote, uint64_t generation, struct me
     if (call->expires_ms && clock_monotonic_ms() >= call->expires_ms && host_of(remote)->cancelled(call))
         return MEMORIES_CANCELLED; /* the host has reported the reason */
 
-    error_set(&error, MEMORIES_FAILED, "%s %s hangs: its slot %s has not returned for %lld s",
+    error_set(&error, MEMORIES_FAILED, "%s %s hangs: its callback %s has not returned for %lld s",
               plugin_kind_name(remote->plugin->kind), remote->plugin->name, call->slot,
               (long long)(call->environment->silence_ms / 1000));
     return fail_with(remote, call, error);
@@ -330,8 +330,7 @@ static int take_plugin(struct plugin *plugin, struct message *hello, memories_er
             memcpy((char *)&plugin->ops + loader_slots[i].offset, &filled, sizeof filled);
     if (hello->failed || !plugin->name || !plugin->version || !plugin->licence)
         return error_set(error, MEMORIES_INTERNAL,
-                         "the process of the isolated plugin does not identify the plugin by its name, "
-                         "version and licence");
+                         "the process of the isolated plugin did not report the plugin's name, version and licence");
     return 0;
 }
 

@@ -79,8 +79,8 @@ void plugin_process_forget_inherited(struct plugin_process *process)
 static char *ending_of(int status)
 {
     if (WIFSIGNALED(status))
-        return text_format("it was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
-    return text_format("it exited with code %d", WEXITSTATUS(status));
+        return text_format("the process was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
+    return text_format("the process exited with code %d", WEXITSTATUS(status));
 }
 
 void plugin_process_bury(struct plugin_process *process)

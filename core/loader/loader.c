@@ -73,7 +73,7 @@ static struct module *module_new(const char *path, memories_error **error)
 
 enum load_failure loader_check_path(const char *path, struct stat *info, memories_error **error)
 {
-    static const char hint[] = "memories plugins lists the plugins that were found";
+    static const char hint[] = "`memories plugins` lists the plugins that were found";
     AUTO_ERROR memories_error *problem = NULL;
     int code = trust_check(path, &problem);
     if (code == MEMORIES_NOT_FOUND || (!code && stat(path, info)))
@@ -81,13 +81,14 @@ enum load_failure loader_check_path(const char *path, struct stat *info, memorie
     if (code) {
         const char *next_step = memories_error_hint(problem), *cause = memories_error_cause(problem);
         return refuse(LOAD_UNTRUSTED_PATH, path,
-                      next_step ? next_step : "use a plain path in which you can read every component", error,
-                      "it is not safe to load: %s%s%s", memories_error_message(problem), cause ? ": " : "",
-                      cause ? cause : "");
+                      next_step ? next_step
+                                : "use a path to the plugin in which you can read every directory and symbolic link",
+                      error, "the plugin is not safe to load: %s%s%s", memories_error_message(problem),
+                      cause ? ": " : "", cause ? cause : "");
     }
     if (!S_ISREG(info->st_mode))
         return refuse(LOAD_NOT_A_PLUGIN, path, "remove the file from the plugin directory", error,
-                      "it is not a regular file");
+                      "the plugin is not a regular file");
     return LOAD_OK;
 }
 
@@ -172,7 +173,8 @@ static enum load_failure query_module(struct module *module, const struct plugin
     static const char hint[] = "define the function with MEMORIES_PLUGIN from memories/plugin.h; if this file is not "
                                "a plugin, remove it from the plugin directory";
     if (!module->query)
-        return refuse(LOAD_NOT_A_PLUGIN, path, hint, error, "it has no function %s_%s_LTX_" ENTRY_POINT " or " ENTRY_POINT,
+        return refuse(LOAD_NOT_A_PLUGIN, path, hint, error,
+                      "the file has no function %s_%s_LTX_" ENTRY_POINT " or " ENTRY_POINT,
                       plugin_kind_name(file->kind), file->name);
     const struct memories_plugin_descriptor *descriptor = module->query();
     if (!descriptor)
@@ -209,8 +211,9 @@ static enum load_failure refuse_init(const struct plugin *plugin, const char *wh
 
 static int check_document(const char *text, json_object *value, const char *root, memories_error **error)
 {
-    AUTO_JSON json_object *document = json_parse(text, "the schema of descriptions", error);
-    AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, "the schema of descriptions", error) : NULL;
+    AUTO_JSON json_object *document = json_parse(text, "the schema for plugin descriptions", error);
+    AUTO_SCHEMA struct schema *schema =
+        document ? schema_compile(document, "the schema for plugin descriptions", error) : NULL;
     return schema ? schema_require(schema, value, root, error) : MEMORIES_INTERNAL;
 }
 
@@ -221,10 +224,11 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
     json_each_member(actions, name, action) {
         json_object *document = json_get(action, "schema");
         if (!plugin->ops.topology.act)
-            return error_set(error, MEMORIES_INVALID,
-                             "it declares the action %s, but does not implement the slot act (the plugin "
-                             "callback that runs actions)",
-                             name);
+            return error_set(
+                error, MEMORIES_INVALID,
+                "the plugin declares the action %s, but does not implement the slot act (the plugin callback "
+                "that runs actions)",
+                name);
         AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, name, error) : NULL;
         if (document && !schema)
             return MEMORIES_INVALID;
@@ -235,7 +239,7 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
 static int check_description(const struct plugin *plugin, json_object *description, memories_error **error)
 {
     if (!description)
-        return error_set(error, MEMORIES_INTERNAL, "slot describe returned no result");
+        return error_set(error, MEMORIES_INTERNAL, "the plugin's \"describe\" callback returned no result");
     if (plugin->kind == MEMORIES_PLUGIN_PROVIDER)
         return check_document(schema_provider_description, description, "description", error);
     if (plugin->abi_minor < 4) /* the plugin's own member */
@@ -275,14 +279,14 @@ static enum load_failure start_plugin(struct module *module, memories_error **er
     AUTO_ERROR memories_error *reason = NULL;
     plugin->lock = plugin->thread_model == MEMORIES_THREADS_CONCURRENT ? NULL : &module->lock;
     if (!module->decorated && decorate(module, &reason))
-        return refuse_init(plugin, "it could not be decorated", reason, error);
+        return refuse_init(plugin, "the plugin could not be wrapped for tracing or fault injection", reason, error);
     module->decorated = true;
     if (!module->initialised && call_init(plugin, &reason))
-        return refuse_init(plugin, "it could not be initialised", reason, error);
+        return refuse_init(plugin, "the plugin could not be initialised", reason, error);
     module->initialised = true;
     AUTO_JSON json_object *description = NULL;
     if (call_describe(plugin, &description, &reason) || check_description(plugin, description, &reason))
-        return refuse_init(plugin, "its description is invalid", reason, error);
+        return refuse_init(plugin, "the plugin's description is invalid", reason, error);
     plugin->description = STEAL(description);
     module->ready = true;
     return LOAD_OK;
@@ -349,7 +353,8 @@ static enum load_failure load_module(const char *path, const struct plugin_file_
 /* What is done with a file. */
 enum opening { OPEN_MAPPED, OPEN_READY, OPEN_ISOLATED };
 
-static enum load_failure open_file(const char *path, enum opening opening, struct module **module, memories_error **error)
+static enum load_failure open_file(const char *path, enum opening opening, struct module **module,
+                                   memories_error **error)
 {
     struct stat info;
     struct plugin_file_name file;
@@ -360,7 +365,7 @@ static enum load_failure open_file(const char *path, enum opening opening, struc
         return refuse(LOAD_NAME_MISMATCH, path,
                       "rename the file to match the plugin's kind and name; the name of an executable "
                       "plugin ends in .exec",
-                      error, "its file is not named provider-NAME.so or topology-NAME.so");
+                      error, "the plugin's file is not named provider-NAME.so or topology-NAME.so");
     bool isolated = opening == OPEN_ISOLATED || plugin_is_program(path);
     *module = module_of_file(&info, isolated);
     if (!*module)
@@ -446,9 +451,9 @@ static int check_not_loaded(const char *name, memories_error **error)
 {
     for (const struct module *module = modules; module; module = module->next)
         if (module->decorated && (!name || is_called(&module->plugin, name)))
-            return error_with_hint(
-                error, MEMORIES_CONFLICT, "make this request before the first call that needs the plugin",
-                "%s %s is already in use", plugin_kind_name(module->plugin.kind), module->plugin.name);
+            return error_with_hint(error, MEMORIES_CONFLICT, "configure the plugin before the first call that uses it",
+                                   "%s %s is already in use", plugin_kind_name(module->plugin.kind),
+                                   module->plugin.name);
     return 0;
 }
 

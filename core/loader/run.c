@@ -44,7 +44,7 @@ void run_remember_secret(struct memories_call *call, const char *text)
 static const char *broken_rule(struct memories_call *call, const struct memories_command *command)
 {
     if (!strcmp(call->slot, "describe") || !strcmp(call->slot, "plan") || !strcmp(call->slot, "lower"))
-        return "although it must have no side effects";
+        return "although this callback must have no side effects";
     if (!command || !MEMORIES_HAS(command, memories_command, service))
         return "without a complete struct memories_command";
     if (!command->words || !*command->words)
@@ -57,7 +57,7 @@ static const char *broken_rule(struct memories_call *call, const struct memories
     bool has_secret = false;
     for (const char *const *word = command->words; *word; word++)
         has_secret |= mask_finds(call->secrets, *word);
-    return has_secret ? "with a secret in its arguments, expected it in its standard input" : NULL;
+    return has_secret ? "with a secret in its arguments; pass secrets on standard input instead" : NULL;
 }
 
 /* The nodes are those of the slot's request, so neither store nor provider is read. The call's lock is held. */
@@ -122,7 +122,8 @@ static void judge(struct job *job, const struct child_result *end)
     else if (end->end == CHILD_STOPPED && job->has_streamed)
         error_set(&job->error, MEMORIES_FAILED, "the caller stopped reading the output of %s", program);
     else if (end->end == CHILD_STOPPED)
-        error_set(&job->error, MEMORIES_FAILED, "%s has written more than %zu bytes", program, job->output.length);
+        error_set(&job->error, MEMORIES_FAILED, "%s has written more than %zu bytes of output", program,
+                  job->output.length);
     else if (login_has_failed(login, end))
         error_set(&job->error, is_denied ? MEMORIES_DENIED : MEMORIES_TRANSIENT, "memories can't log in to %s%s%s",
                   job->command->node, login->hint ? ": " : "", login->hint ? login->hint : "");

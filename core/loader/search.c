@@ -221,7 +221,7 @@ const struct plugin *loader_open_isolated(uint32_t kind, const char *name, const
     AUTO_FREE char *path = NULL;
     if (loader_find_builtin(kind, name))
         refuse(LOAD_NOT_FOUND, NULL, "use a build of memories with plugins in separate files", error,
-               "%s %s is part of the library, and can't be isolated", plugin_kind_name(kind), name);
+               "%s %s is built into the library, so it can't run in a separate process", plugin_kind_name(kind), name);
     else if (!find(kind, name, search_path_or_default(search_path), &path, error))
         return loader_open_isolated_file(path, NULL, error);
     return NULL;

@@ -117,19 +117,18 @@ int database_error(struct store *store, const char *doing, memories_error **erro
         error_hint(error, "the disk is full: free some space and run the command again");
     else if ((code & 0xff) == SQLITE_AUTH)
         error_hint(error,
-                   "restore that file from a backup; without a backup, move %s away and record the existing "
-                   "deployments again with: memories recover",
+                   "restore the store's key file from a backup; without a backup, move %s away and record the "
+                   "existing deployments again with: memories recover",
                    store->path);
     else if ((code & 0xff) == SQLITE_CORRUPT || (code & 0xff) == SQLITE_NOTADB)
-        error_hint(error, "the file is damaged: restore it from a backup, or move it away to start with an empty "
-                          "store");
+        error_hint(error, "the database file is damaged: restore it from a backup, or move it away to start with an "
+                          "empty store");
     return ours;
 }
 
 int database_execute(struct store *store, const char *sql, const char *doing, memories_error **error)
 {
-    return sqlite3_exec(store->database, sql, NULL, NULL, NULL) == SQLITE_OK ? 0
-                                                                             : database_error(store, doing, error);
+    return sqlite3_exec(store->database, sql, NULL, NULL, NULL) == SQLITE_OK ? 0 : database_error(store, doing, error);
 }
 
 static int read_version(struct store *store, int *version, memories_error **error)

@@ -155,7 +155,8 @@ static int busy(const char *deployment, const char *owner, int64_t since_ms, mem
     if (json_get(holder, "reason"))
         error_cause(error, "%s: %s", json_get_string(holder, "program"), json_get_string(holder, "reason"));
     error_hint(error, "wait until that operation has finished, or %s; an interrupted operation can be resumed",
-               is_this_process(owner) ? "stop this program's other call with memories_interrupt" : "stop that process");
+               is_this_process(owner) ? "stop the other call that this program is running, with memories_interrupt"
+                                      : "stop that process");
     error_holder(error, holder);
     return MEMORIES_BUSY;
 }
@@ -249,8 +250,7 @@ static int take_lease(struct store *store, const char *deployment, json_object *
         taken->deployment = strdup(deployment);
     int failed = taken && taken->deployment ? 0 : error_no_memory(error);
     if (!failed)
-        failed = TRANSACTION(store, COMMIT_LEASE, take(store, record, taken, purpose, ttl_ms, error),
-                             error);
+        failed = TRANSACTION(store, COMMIT_LEASE, take(store, record, taken, purpose, ttl_ms, error), error);
     if (failed) {
         if (taken)
             lease_free(taken);

@@ -41,7 +41,7 @@ build needs "s/MEMORIES_THREADS_SERIALISED, 0,/MEMORIES_THREADS_SERIALISED, $nex
 expect 0 memories-plugin dump --deps "$plugin"
 equal "$out" "memories-plugin-abi-1 (>= 1.$next)"
 expect 1 memories-plugin check "$plugin"
-contains "$out" "failed load: $plugin: it requires plugin ABI 1.$next or later, but this version of memories has 1.$minor"
+contains "$out" "failed load: $plugin: the plugin requires plugin ABI 1.$next or later, but this version of memories has 1.$minor"
 
 build trusts 's/^    \*opened = instance;/    memories_kit_plugin_host->more(call);\n&/'
 expect 1 memories-plugin check "$plugin"

@@ -5,7 +5,7 @@ template provider
 p=provider.c
 
 # Loading
-broken load 'it lacks operations that every provider must have: create' $p 's/^    \.create = create,$//'
+broken load 'the plugin lacks operations that every provider must have: create' $p 's/^    \.create = create,$//'
 broken load 'the process exited with code 3' $p 's/^    return memories_kit_plugin_host->result(call, description);/    exit(3);/'
 broken load 'signal 11' $p \
     's/= memories_kit_plugin_init,/= init,/' \
@@ -43,7 +43,7 @@ broken bad-requests 'did not finish within 5 seconds' $p \
 # Instances, prepare, lower
 broken instances 'open: .*one at a time' $p 's/^static int32_t open_instance.*/static int opened_before;\n&/' \
     '/^static int32_t open_instance/,/^}/s/^    MEMORIES_KIT_AUTO_JSON json_object \*document/    if (opened_before++ == 1) return memories_kit_plugin_fail(call, MEMORIES_CONFLICT, NULL, NULL, "one at a time");\n&/'
-broken instances 'open: .*no deployment' $p \
+broken instances 'open: .*does not belong to a deployment' $p \
     '/^static int32_t open_instance/,/^}/s/^    struct instance \*instance/    if (!deployment) return memories_kit_plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "no deployment");\n&/'
 broken prepare 'node node2 got no address' $p 's/failed |= choose(chosen, name, address);/if (i == 0) &/'
 broken prepare 'got the same address' $p \
@@ -76,7 +76,7 @@ broken pure 'requested the time from the host' $p '/^static int32_t lower/,/^}/s
 broken read-unknown 'read: .*not there' $p '/^static int32_t read_one/,/^}/s/^    return/    if (!find(work)) return fail_operation(work, MEMORIES_NOT_FOUND, NULL, "not there");\n&/'
 broken read-unknown 'slot read returned 1, expected 0 or a negative code' $p '/^static int32_t each(/,/^}/s/return MEMORIES_OK/return one == read_one/'
 broken create 'returned no result for operation 1' $p '/^static int32_t each(/,/^}/s/i < count/i < (one == create_one ? 1 : count)/'
-broken create 'returned a result for operation 3 of 3' $p '/^static int32_t answer(/,/^}/s/result(work->call, work->index, state/result(work->call, work->index + (state == MEMORIES_STATE_PENDING), state/'
+broken create 'returned a result for operation 3, but the batch has only 3' $p '/^static int32_t answer(/,/^}/s/result(work->call, work->index, state/result(work->call, work->index + (state == MEMORIES_STATE_PENDING), state/'
 broken create 'has the private address' $p \
     's/return create_object(work, address,/struct work w = *work; w.index = 2 - w.index; return create_object(\&w, address,/'
 broken create 'unknown state 9' $p '/^static uint32_t state_of/,/^}/s/MEMORIES_STATE_PENDING/9/'

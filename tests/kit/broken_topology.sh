@@ -4,7 +4,7 @@
 template topology
 t=topology.c
 
-broken load 'it lacks operations that every topology must have: plan' $t 's/^    \.plan = plan,$//'
+broken load 'the plugin lacks operations that every topology must have: plan' $t 's/^    \.plan = plan,$//'
 broken versions 'plan: the plugin accepted a request of version 2' $t \
     's/^    MEMORIES_KIT_AUTO_SPEC/    json_object *any = json_tokener_parse(request); memories_kit_json_set_int(any, "version", 1); request = memories_kit_plugin_json_text(call, any);\n&/'
 broken plan 'nodes' $t '/^static int32_t plan/,/^}/s/i < NODES/i < 0/'

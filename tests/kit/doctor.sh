@@ -35,7 +35,7 @@ install init_fails provider-broken.so first/provider-broken.so
 expect 1 doctor broken
 contains "$out" "$test_dir/first contains the plugin and comes first: this file is used"
 contains "$out" "$test_dir/second also contains the plugin, but an earlier directory takes precedence"
-contains "$out" "init-failed: it could not be initialised: /etc/credentials: no credentials: permission denied"
+contains "$out" "init-failed: the plugin could not be initialised: /etc/credentials: no credentials: permission denied"
 contains "$out" "log in first"
 expect 1 doctor "$test_dir/second/provider-broken.so"
 contains "$out" "$test_dir/second/provider-broken.so: loads"
@@ -60,13 +60,13 @@ refused missing_library link 'library libmemories_test_gone.so can'"'"'t be load
 refused missing_library link 'apt-file search libmemories_test_gone.so'
 refused undefined_symbol link 'symbol memories_test_function_of_nowhere is not defined in any library that the plugin is linked with'
 refused without_entry_point not-a-plugin 'the file exports neither provider_broken_LTX_memories_plugin_query nor'
-refused metadata_too_new needs-newer-core 'it requires plugin ABI 1.99'
-refused metadata_other_major other-major 'it was built for plugin ABI 2.0'
-refused metadata_other_name name-mismatch 'it identifies itself as provider'
-refused wrong_magic not-a-plugin 'its descriptor begins with 0x12345678'
+refused metadata_too_new needs-newer-core 'the plugin requires plugin ABI 1.99'
+refused metadata_other_major other-major 'the plugin was built for plugin ABI 2.0'
+refused metadata_other_name name-mismatch 'the plugin identifies itself as provider'
+refused wrong_magic not-a-plugin "the plugin's descriptor begins with 0x12345678"
 refused without_create missing-slot 'create'
-refused short_ops truncated 'its descriptor says that the operations have 32 bytes'
-refused describe_gives_rubbish init-failed 'its description is invalid'
+refused short_ops truncated "the plugin's descriptor says that the operations have 32 bytes"
+refused describe_gives_rubbish init-failed "the plugin's description is invalid"
 
 # All that is wrong is told at once.
 expect 1 doctor "$test_dir/first/provider-broken.so"

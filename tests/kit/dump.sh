@@ -55,7 +55,7 @@ expect 2 memories-plugin dump --deps=tar "$test_dir/provider-marked.so"
 compile "$test_dir/provider-later.so" 99
 expect 0 memories-plugin dump "$test_dir/provider-later.so"
 contains "$out" 'Needs plugin ABI: 1.99'
-contains "$out" 'it requires plugin ABI 1.99 or later, but this version of memories has 1.'
+contains "$out" 'the plugin requires plugin ABI 1.99 or later, but this version of memories has 1.'
 expect 0 memories-plugin dump --deps "$test_dir/provider-later.so"
 equal "$out" 'memories-plugin-abi-1 (>= 1.99)'
 expect 0 memories-plugin dump --json "$test_dir/provider-later.so"

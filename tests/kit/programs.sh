@@ -43,7 +43,7 @@ refused() {
 refused 'query) echo oops >&2; exit 3 ;;' 'the plugin did not respond to `query` (exit 3): oops'
 refused 'query) echo hello ;;' 'response to `query` is invalid'
 identity='"version": "1", "licence": "MIT"'
-refused "query) echo '{\"plugin\": {\"abi_minor\": 99, $identity, \"slots\": []}}' ;;" 'it requires plugin ABI 1.99'
+refused "query) echo '{\"plugin\": {\"abi_minor\": 99, $identity, \"slots\": []}}' ;;" 'the plugin requires plugin ABI 1.99'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"describe\"]}}' ;;" 'every topology must have: plan'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"plam\"]}}' ;;" 'no topology has a slot "plam"'
 refused 'plan) echo first >&2; echo last >&2; kill -9 $$ ;;' 'slot plan ended with signal 9: last'

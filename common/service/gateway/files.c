@@ -105,7 +105,8 @@ int files_prepare(const struct gateway_settings *settings, int inherited[FILES_I
     if (directory < 0 || getrlimit(RLIMIT_NOFILE, &open_files))
         return FAIL(problem, "can't prepare %s for the gateway: %m", settings->directory);
     if (open_files.rlim_max < OPEN_FILES_MIN)
-        return FAIL(problem, "the gateway needs %d open files: raise the limit (ulimit -Hn)", OPEN_FILES_MIN);
+        return FAIL(problem, "the gateway needs a limit of at least %d open files: raise the hard limit (ulimit -Hn)",
+                    OPEN_FILES_MIN);
     AUTO_FREE char *hosts = fs_read(AT_FDCWD, "/etc/hosts", SIZE_MAX, NULL);
     const struct circumstances circumstances = {
         .threads = haproxy_count_threads(),

@@ -123,7 +123,7 @@ static int check_private(struct exchange *exchange, const char *host)
     const char *site = request_header(request, "Sec-Fetch-Site");
     if (!is_fixed_host(host))
         return problem_set(&request->problem, 403, "foreign_host",
-                           "address this server as localhost, or by its IP address");
+                           "the Host header is not accepted: address this server as localhost, or by its IP address");
     if (exchange->route->right != RIGHT_NONE && site && strcmp(site, "same-origin") && strcmp(site, "none"))
         return problem_set(&request->problem, 403, "foreign_origin",
                            "web pages from other sites may not call this server");
@@ -236,7 +236,7 @@ static enum MHD_Result take_parameter(void *context, enum MHD_ValueKind kind, co
     else if (!is_text)
         reader->status = problem_invalid(&request->problem, name, "a parameter must be UTF-8 without NUL characters");
     else if (!strcmp(name, "space") && reader->space)
-        reader->status = problem_invalid(&request->problem, name, "the parameter space is given twice");
+        reader->status = problem_invalid(&request->problem, name, "the query parameter \"space\" is given twice");
     else if (!strcmp(name, "space"))
         reader->space = value;
     else if (*name || *value)
@@ -269,7 +269,8 @@ static int choose_space(struct exchange *exchange, const struct token *token, co
     if (token && *token->space) {
         request->space = token->space;
         if (asked && strcmp(asked, token->space))
-            return problem_set(&request->problem, 403, "foreign_space", "this token is for another space");
+            return problem_set(&request->problem, 403, "foreign_space",
+                               "this token is not valid for the requested space");
         return 0;
     }
     request->space = asked && !asks_for_all ? asked : DEFAULT_SPACE;

@@ -27,9 +27,9 @@ bool body_is_announced(const struct request *request)
 static int refuse_size(struct exchange *exchange)
 {
     bool could_be_bulk = exchange->route->is_bulk && exchange->body_bytes_max == BODY_BYTES_MAX;
-    return problem_set(&exchange->request.problem, 413, "too_large", "the body has more than %zu MiB: %s",
+    return problem_set(&exchange->request.problem, 413, "too_large", "the request body has more than %zu MiB: %s",
                        exchange->body_bytes_max >> 20,
-                       could_be_bulk ? "send it in parts, or as application/x-ndjson or text/csv"
+                       could_be_bulk ? "send the data in several requests, or as application/x-ndjson or text/csv"
                                      : "send less data in each request");
 }
 

@@ -26,7 +26,7 @@ static const char *take_status(struct reply *reply, const char *line)
         return "it is not HTTP/1.1";
     const char *code = line + strlen("HTTP/1.1 ");
     if (strspn(code, DIGITS) != 3 || *code < '1' || *code > '5' || (code[3] && code[3] != ' '))
-        return "it has no status";
+        return "the response has no status code";
     reply->status = (int)strtol(code, NULL, 10);
     reply->is_last = is_old;
     reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_unanswered = reply->is_challenge =
@@ -50,11 +50,11 @@ static const char *take_header(struct reply *reply, const char *line)
     if ((value = value_of(line, "Content-Length"))) {
         const char *rest = read_length(value, 10, &reply->left_bytes);
         if (!rest || *rest || reply->has_length)
-            return "its Content-Length is not one number";
+            return "the response's Content-Length is not exactly one number";
         reply->has_length = true;
     } else if ((value = value_of(line, "Transfer-Encoding"))) {
         if (strcasecmp(value, "chunked"))
-            return "it has an unknown Transfer-Encoding";
+            return "the response has an unknown Transfer-Encoding";
         reply->is_chunked = true;
     } else if ((value = value_of(line, "Connection"))) {
         reply->is_last |= strcasestr(value, "close") != NULL;
@@ -79,7 +79,7 @@ static const char *take_header(struct reply *reply, const char *line)
 static const char *end_head(struct reply *reply)
 {
     if (reply->is_chunked && reply->has_length)
-        return "it has both a length and chunks";
+        return "the response has both a Content-Length and chunked encoding";
     if (reply->status < 200)
         reply->part = REPLY_STATUS;
     else if (reply->status == 204 || reply->status == 304)
@@ -97,7 +97,7 @@ static const char *take_chunk_size(struct reply *reply, const char *line)
 {
     const char *rest = read_length(line, 16, &reply->left_bytes);
     if (!rest || (*rest && *rest != ';'))
-        return "a chunk has no size";
+        return "a chunk of the response has no size";
     reply->part = reply->left_bytes ? REPLY_CHUNK : REPLY_TRAILERS;
     return NULL;
 }
@@ -118,7 +118,7 @@ static const char *take_line(struct reply *reply)
         return take_chunk_size(reply, line);
     case REPLY_CHUNK_END:
         reply->part = REPLY_CHUNK_SIZE;
-        return *line ? "a chunk is longer than its size" : NULL;
+        return *line ? "a chunk of the response is longer than its declared size" : NULL;
     default:
         reply->part = *line ? REPLY_TRAILERS : REPLY_WHOLE;
         return NULL;
@@ -128,7 +128,7 @@ static const char *take_line(struct reply *reply)
 static const char *take_framing(struct reply *reply, char byte)
 {
     if (++reply->framing_bytes > REPLY_HEAD_BYTES_MAX)
-        return "its headers are too long";
+        return "the response's headers are too long";
     if (byte == '\n')
         return take_line(reply);
     if (!byte)
@@ -165,7 +165,7 @@ const char *reply_take(struct reply *reply, const char *bytes, size_t count)
             return flaw;
     }
     reply->is_last |= at < count;
-    return reply->body.failed ? "there is not enough memory for it" : NULL;
+    return reply->body.failed ? "there is not enough memory for the response" : NULL;
 }
 
 const char *reply_take_end(struct reply *reply)
@@ -173,5 +173,5 @@ const char *reply_take_end(struct reply *reply)
     reply->is_last = true;
     if (reply->part == REPLY_BODY_UNTIL_CLOSE)
         reply->part = REPLY_WHOLE;
-    return reply->part == REPLY_WHOLE ? NULL : "the connection was closed before its end";
+    return reply->part == REPLY_WHOLE ? NULL : "the connection was closed before the end of the response";
 }

@@ -95,21 +95,21 @@ static int take_token(struct tokens *tokens, char **words, size_t count, struct 
     if (count < 3 || count > 4)
         return problem_invalid(problem, NULL, "expected NAME RIGHT SPACE [SHA256]");
     if ((size_t)snprintf(token.name, sizeof token.name, "%s", words[0]) >= sizeof token.name)
-        return problem_invalid(problem, NULL, "the name has more than %zu bytes", sizeof token.name - 1);
+        return problem_invalid(problem, NULL, "the token's name has more than %zu bytes", sizeof token.name - 1);
     if (find_name(tokens, token.name))
         return problem_invalid(problem, NULL, "a token named \"%s\" already exists", token.name);
     for (enum right right = RIGHT_READ; right <= RIGHT_REPLICATE; right++)
         if (!strcmp(words[1], right_name(right)))
             token.right = right;
     if (token.right == RIGHT_NONE)
-        return problem_invalid(problem, NULL, "expected the access right read, write or replicate");
+        return problem_invalid(problem, NULL, "expected the access right \"read\", \"write\" or \"replicate\"");
     if (strcmp(words[2], "*")) {
         if (!space_is_name(words[2]))
             return problem_invalid(problem, NULL,
                                    "expected * or the name of a space: 1 to 63 letters, digits and . _ @ -");
         if (token.right == RIGHT_REPLICATE)
-            return problem_invalid(problem, NULL,
-                                   "the access right replicate applies to all spaces: write * as the token's space");
+            return problem_invalid(
+                problem, NULL, "the access right \"replicate\" applies to all spaces: write * as the token's space");
         snprintf(token.space, sizeof token.space, "%s", words[2]);
     }
     if (count == 4 && read_digest(words[3], &token, problem))

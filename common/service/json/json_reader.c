@@ -16,7 +16,7 @@ static const char escape_letters[] = "\"\\/bfnrt", escaped_bytes[] = "\"\\/\b\f\
 static bool fail(struct json_reader *reader, const char *error)
 {
     if (!reader->error)
-        reader->error = reader->at < reader->end ? error : "it ends too early";
+        reader->error = reader->at < reader->end ? error : "the text ends too early";
     return false;
 }
 
@@ -65,9 +65,9 @@ static const char *why_no_value(const struct json_reader *reader)
     if (comes(reader, "NaN") || comes(reader, "Infinity"))
         return "NaN and Infinity are not numbers in JSON";
     if (comes(reader, "\xFF\xFE") || comes(reader, "\xFE\xFF"))
-        return "it is UTF-16; send it as UTF-8";
+        return "the text is UTF-16; send it as UTF-8";
     if (comes(reader, "\x1F\x8B") || comes(reader, "PK\3\4"))
-        return "it is compressed; unpack it first";
+        return "the data is compressed; unpack it first";
     if (comes(reader, "//") || comes(reader, "/*") || comes(reader, "#") || comes(reader, "```"))
         return "JSON can't contain comments, or be wrapped in Markdown";
     if (comes(reader, ",") || comes(reader, "]"))
@@ -368,7 +368,7 @@ int json_reader_problem(const struct json_reader *reader, size_t line, size_t co
     }
     bool is_nul = reader->at < reader->end && !*reader->at;
     return problem_set(problem, 400, "invalid_json", "the JSON is not valid at line %zu, column %zu: %s", line, column,
-                       is_nul ? "it has a NUL byte, as UTF-16 does; send it as UTF-8" : reader->error);
+                       is_nul ? "the text has a NUL byte, so it may be UTF-16; send it as UTF-8" : reader->error);
 }
 
 int json_reader_finish(struct json_reader *reader, int status, struct problem *problem)

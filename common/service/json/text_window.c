@@ -21,8 +21,9 @@ static int read_source(const struct text_source *source, size_t offset, char *by
     }
     ssize_t got = read_all_at(source->fd, bytes, count, offset);
     if (got != (ssize_t)count)
-        return problem_set(problem, 500, "unreadable", "the server can't read its copy of the body (%s); try again",
-                           got < 0 ? strerror(errno) : "it is too short");
+        return problem_set(problem, 500, "unreadable",
+                           "the server can't read its temporary copy of the request body (%s); try again",
+                           got < 0 ? strerror(errno) : "the copy is shorter than expected");
     return 0;
 }
 

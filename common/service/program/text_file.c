@@ -16,12 +16,12 @@ int text_file_read(const char *path, char **text, struct problem *problem)
     size_t length;
     AUTO_FREE char *bytes = fs_read(AT_FDCWD, path, FILE_BYTES_MAX, &length);
     if (!bytes && errno == EFBIG)
-        return FAIL(problem, "it has more than %zu MiB", FILE_BYTES_MAX >> 20);
+        return FAIL(problem, "the file is larger than %zu MiB", FILE_BYTES_MAX >> 20);
     if (!bytes && errno != ENOMEM)
         return FAIL(problem, "%m");
     if (!bytes || !(*text = encoding_read(bytes, &length)))
         return problem_no_memory(problem);
-    return strlen(*text) == length ? 0 : FAIL(problem, "it is not text");
+    return strlen(*text) == length ? 0 : FAIL(problem, "the file contains NUL bytes, so it is not a text file");
 }
 
 int text_file_read_token(const char *option, const char *path, char **token, struct problem *problem)

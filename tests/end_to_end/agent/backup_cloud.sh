@@ -40,7 +40,7 @@ expect 0 memories deploy "$test_dir/one.yaml"
 id=$(memories show one --json | jq -r .id)
 export MEMORIES_PROVIDER=aws MEMORIES_MACHINE_ROOT="$test_dir/missing"
 on_day 0
-await_event "the backup file is intact, but this machine can't isolate a test copy of the deployment's programs"
+await_event "the backup file is intact, but this machine can't isolate the restore test's programs"
 [ ! -e "$test_dir/seen" ] || fail "the workload has run here"
 
 echo "unless that is allowed; the cloud's own keys are left out, and nothing is created there"

@@ -27,7 +27,7 @@ deploy_one 'exec sleep infinity' "prove_every: false, copy: [rclone, copy, '%f',
 on_day 0
 await_copy 1
 cmp "$(file_of 1)" "$far"/*
-await_event "copied $(file_of 1) with rclone"
+await_event "copied the backup $(file_of 1) with the program rclone"
 equal "$(grep -F "$(file_of 1)" "$agent_log" | grep -o ': \(done\|cop[a-z]*\)' | paste -sd '')" ": copying: copied"
 state_is '.backup.copied_ms >= .backup.last_ms' true || fail "the time of the copy is not known"
 
@@ -41,7 +41,7 @@ mood 'echo "$2 is refused"; exit 7'
 echo 'hunter2 %f%%; $(false)' >"$test_dir/token"
 expect 0 memories update one --set "backup.copy=[$test_dir/copier, '%f', 'secret:token']" --secret token="$test_dir/token"
 output=$MEMORIES_STATE_DIR/agent/deployments/$id/copy.log
-wait_until 30 agent_has_logged "copier exited with code 7; its last output is in $output"
+wait_until 30 agent_has_logged "copier exited with code 7; the program's last output is in $output"
 equal "$(stat -c %a "$output") $(cat "$output")" '600 hunter2 %f%%; $(false) is refused'
 on_day 2
 await_backup 3

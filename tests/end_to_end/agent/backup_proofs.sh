@@ -97,7 +97,7 @@ is_cleared || fail "the replica is left"
 rm "$test_dir/pid"
 # The copy has its turn just before the proof.
 expect 0 memories update one --set 'backup.copy=["true", "%f"]'
-await_event "copied $(file_of 1)"
+await_event "copied the backup $(file_of 1)"
 agent_stop
 equal "$(grep -cF "testing the restore of $(file_of 1)" "$agent_log")" 1
 rm "$data/colour" # or the original would behave as a replica

@@ -36,7 +36,7 @@ is_listed doomed interrupted || fail "not interrupted: $(memories list)"
 agent_start
 wait_until 20 events_have cut "the last change is not finished; the agent will resume it in 10m"
 wait_until 20 agent_has_logged "the deletion of the deployment was interrupted, and the agent will finish it at"
-wait_until 20 agent_has_logged "the agent may retry for some hours"
+wait_until 20 agent_has_logged "the agent may retry during the next few hours"
 wait_until 20 agent_has_logged "fix the cause, and continue with: memories resume"
 agent_has_logged "the last stop failed: " || fail "the failure is not named"
 agent_stop

@@ -28,11 +28,11 @@ echo "a person's change begins the cooldown too"
 expect 0 memories update one --set fake_nodes=3 --set fake_nodes_max=8
 wait_until 20 events_say_over one "the deployment has no maximum number of nodes" # so the agent has had a decision
 expect 0 memories update one --set scaling.scale_up_cooldown=0
-wait_until 20 events_have one "the load is 80.0 % and the target is 50 %, but the configuration allows no more than these 8"
+wait_until 20 events_have one "the load is 80.0 % and the autoscaling target is 50 %, but the configuration allows no more than the current 8"
 has_nodes one 8 || fail "not 8 nodes: $out"
 equal "$(memories events one | grep -o -e 'scale_up_cooldown' -e 'scaling the .*' | uniq)" "scale_up_cooldown
-scaling the member nodes from 3 to 5, because the load is 80.0 % and the target is 50 %
-scaling the member nodes from 5 to 8, because the load is 80.0 % and the target is 50 %"
+scaling the member nodes from 3 to 5, because the load is 80.0 % and the autoscaling target is 50 %
+scaling the member nodes from 5 to 8, because the load is 80.0 % and the autoscaling target is 50 %"
 
 echo "nodes that can't leave are asked at growing intervals, which hold up none that are needed"
 wait_until 20 events_have stuck "the next attempt is in 8m"
@@ -55,7 +55,7 @@ expect 0 memories update one --set fake.load.node1=5
 wait_until 20 has_nodes one 1
 
 echo "nothing changes beside a node that has failed, and that is said once"
-equal "$(count_events sick "the number of nodes stays until all of them are healthy")" 1
+equal "$(count_events sick "the deployment is not scaled until all of its nodes are healthy")" 1
 equal "$(count_events sick "scaling the")" 0
 equal "$(count_events one "allows no more")" 1
 agent_stop

@@ -237,7 +237,7 @@ is_wrong() {
     expect 1 memories action one
     contains "$err" "$2"
 }
-is_wrong '{"x": {"schema": {"type": "text"}}}' "its description is invalid"
+is_wrong '{"x": {"schema": {"type": "text"}}}' "the plugin's description is invalid"
 is_wrong '{"X y": {}}' description.actions
 build -I"$srcdir/include" -DWITHOUT_ACT
 is_wrong '{"x": {}}' "not implement the slot act"

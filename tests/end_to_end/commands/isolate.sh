@@ -54,7 +54,7 @@ expect 0 memories delete crashed
 
 # Isolated it is an error; what was made is removed by the next process.
 expect 1 env MEMORIES_FAKE_CRASH='create node/node2' memories deploy "$three" --name crashed --isolate fake
-contains "$err" 'the process of provider fake exited in the slot create: it was killed by signal 6 (Aborted)'
+contains "$err" 'the process of provider fake exited in the slot create: the process was killed by signal 6 (Aborted)'
 contains "$err" 'deploy with --keep-on-failure'
 equal "$(printf '%s\n' "$err" | grep -c '^memories: .*exited in the slot create')" 1 # three nodes, one reason
 case $err in *'memories resume'*) fail "it advises to go on with what is gone: $err" ;; esac
@@ -108,7 +108,7 @@ MEMORIES_PLUGIN(provider, killer, "1", "MIT", NULL, MEMORIES_THREADS_SERIALISED,
 END
 ${CC:-cc} -shared -fPIC -I"$srcdir/include" "$test_dir/killer.c" -o "$test_dir/plugins/provider-killer.so"
 expect 1 memories plan "$three" --provider killer --isolate killer
-contains "$err" 'exited while the plugin was being loaded: it exited with code 3'
+contains "$err" 'exited while the plugin was being loaded: the process exited with code 3'
 rm "$test_dir/plugins/provider-killer.so"
 for variant in undefined_symbol without_create describe_gives_rubbish init_fails wrong_magic; do
     cp "$builddir/tests/plugins/variants/$variant/provider-broken.so" "$test_dir/plugins"

@@ -69,7 +69,7 @@ contains "$err" 'create number 2 of provider fake was made to fail (denied)'
 contains "$err" 'the fault provider-fake:create:2:denied was requested'
 expect 4 memories show fault
 expect 1 memories deploy "$two" --fault fake:describe:1:failed
-contains "$err" 'its description is invalid'
+contains "$err" "the plugin's description is invalid"
 expect 3 memories deploy "$two" --fault topology-fake:plan:1:invalid --fault fake:lower:9:failed
 contains "$err" 'plan number 1 of topology fake was made to fail (invalid)'
 

@@ -289,7 +289,8 @@ class WithScriptedPrimary(Replication):
         self.give_page(1)
         await_ready(self.server)
         cases = ((b"", 504, "may or may not"), (reply(502, "<html>"), 504, "may or may not"),
-                 (reply(200, {}), 504, "may or may not"), (reply(200, "{}")[:-1], 504, "closed before its end"),
+                 (reply(200, {}), 504, "may or may not"),
+                 (reply(200, "{}")[:-1], 504, "closed before the end of the response"),
                  (reply(503, "<html>", "Memories-Unsent: 1\r\n"), 503, "can't reach the primary"),
                  (reply(429, "<html>"), 503, "429"),
                  (reply(507, {"error": {"code": "no_space", "message": "it is full"}}), 507, "it is full"))

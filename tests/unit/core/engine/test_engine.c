@@ -454,7 +454,7 @@ START_TEST(what_takes_too_long_fails_and_is_found_later)
     cloud->polls = 1000000;
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(run_wish(&(struct wish){ "x", "a", 1, 1 }, false, &error), MEMORIES_TIMEOUT);
-    ck_assert_str_eq(memories_error_message(error), "create of node/0 did not finish within 1 s");
+    ck_assert_str_eq(memories_error_message(error), "the create operation on node/0 did not finish within 1 s");
     ck_assert_str_eq(memories_error_where(error), "node/0");
     ck_assert_str_eq(recorded_state("node/0"), "pending");
 
@@ -519,10 +519,10 @@ static const struct {
     const char *slot;
     const char *message;
 } wrong_ends[] = {
-    { FAULT_BREAK, "create", "create of node/1 ended in the state broken" },
-    { FAULT_HIDE, "create", "create of node/1 ended in the state absent" },
-    { FAULT_IGNORE, "destroy", "delete of node/1 ended in the state ready" },
-    { FAULT_IGNORE, "power", "stop of node/1 ended in the state ready" },
+    { FAULT_BREAK, "create", "the create operation on node/1 ended in the state broken" },
+    { FAULT_HIDE, "create", "the create operation on node/1 ended in the state absent" },
+    { FAULT_IGNORE, "destroy", "the delete operation on node/1 ended in the state ready" },
+    { FAULT_IGNORE, "power", "the stop operation on node/1 ended in the state ready" },
 };
 
 START_TEST(a_wrong_end_is_a_failure)
@@ -621,7 +621,7 @@ START_TEST(the_callers_patience_ends)
     environment.deadline_ms = clock_monotonic_ms() + 1000;
     AUTO_ERROR memories_error *later = NULL;
     ck_assert_int_eq(run_wish(&three, false, &later), MEMORIES_TIMEOUT);
-    ck_assert_str_eq(memories_error_message(later), "create of net did not finish within 1 s");
+    ck_assert_str_eq(memories_error_message(later), "the create operation on net did not finish within 1 s");
     ck_assert_uint_eq(cloud_count(), 1);
 
     environment.deadline_ms = 0;
@@ -1022,7 +1022,7 @@ START_TEST(a_missing_output_is_named)
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(engine_run(&engine, desired, false, &error), MEMORIES_INTERNAL);
     ck_assert_str_eq(memories_error_message(error),
-                     "the output colour of net is needed, but the resource has no such output");
+                     "the output \"colour\" of the resource net is needed, but the resource has no such output");
     ck_assert_str_eq(memories_error_where(error), "fw");
     ck_assert_str_eq(memories_error_hint(error), "this is a defect of the provider fake");
 }

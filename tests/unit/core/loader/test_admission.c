@@ -38,10 +38,11 @@ static const struct {
     const char *record, *error;
 } records[] = {
     { "{\"id\": \"one\", " SPEC("", "true") ", " CHOICES(HOME) "}",
-      "no connection; the firewall allows access from 198.51.100.7/32 only (memories update one allows access from "
+      "no connection; the firewall allows access from 198.51.100.7/32 only (`memories update one` allows access from "
       "this machine)" },
     { "{\"id\": \"one\", " SPEC("\"source_ranges\": [" HOME "]", "true") ", " CHOICES(HOME) "}",
-      "no connection; the firewall allows access from 198.51.100.7/32 only (add this machine to network.operators)" },
+      "no connection; the firewall allows access from 198.51.100.7/32 only (add this machine's IP address to "
+      "`network.operators`)" },
     { "{\"id\": \"one\", " SPEC("", "false") ", " CHOICES("\"10.0.0.0/8\", \"172.16.0.0/12\"") "}",
       "no connection; the firewall allows access from 10.0.0.0/8, 172.16.0.0/12 only" },
     { "{\"id\": \"one\", " SPEC("", "true") ", " CHOICES("\"0.0.0.0/0\"") "}", "no connection" },
@@ -101,7 +102,7 @@ START_TEST(a_first_deployment_tells_at_its_end)
     free(error);
     char *reason = admission_reason(&admission);
     ck_assert_str_eq(reason, "no node has responded to this machine; the firewall allows access from 198.51.100.7/32 "
-                             "only (add this machine to network.operators)");
+                             "only (add this machine's IP address to `network.operators`)");
     free(reason);
     free(explained(&admission, (struct memories_http_response){ .status = 200 }));
     ck_assert_ptr_null(admission_reason(&admission));

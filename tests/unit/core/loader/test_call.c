@@ -196,29 +196,35 @@ static const struct {
     const char *message;
 } failing[] = {
     { returns_a_positive_code, MEMORIES_INTERNAL, DEFECT "returned 7, expected 0 or a negative code" },
-    { returns_an_unknown_code, MEMORIES_INTERNAL, DEFECT "returned -99, which is not a code of memories/plugin.h" },
+    { returns_an_unknown_code, MEMORIES_INTERNAL,
+      DEFECT "returned -99, which is not an error code defined in memories/plugin.h" },
     { fails_silently, MEMORIES_INTERNAL, DEFECT "returned -10 (throttled) and didn't report why" },
     { reports_and_returns_0, MEMORIES_INTERNAL, DEFECT "returned 0 after it reported a failure: no key" },
     { gives_bad_json, MEMORIES_INTERNAL,
       DEFECT "returned an invalid result: it is not JSON: unexpected end of data at byte 6" },
-    { gives_an_array, MEMORIES_INTERNAL, DEFECT "returned an invalid result: it is not a JSON object" },
+    { gives_an_array, MEMORIES_INTERNAL, DEFECT "returned an invalid result: the document is not a JSON object" },
     { gives_no_text, MEMORIES_INTERNAL, DEFECT "returned an invalid result: no text" },
-    { gives_too_much, MEMORIES_INTERNAL, DEFECT "returned an invalid result: it is larger than 67108864 bytes" },
+    { gives_too_much, MEMORIES_INTERNAL,
+      DEFECT "returned an invalid result: the document is larger than 67108864 bytes" },
     { releases_twice, MEMORIES_INTERNAL, DEFECT "released memory that host->allocate did not return" },
     { reports_a_short_detail, MEMORIES_INTERNAL,
       DEFECT "reported an error without a complete struct memories_error_detail" },
     { reports_a_good_code, MEMORIES_INTERNAL,
       DEFECT "reported an error with code 0, which is not an error code of memories/plugin.h (message: odd)" },
-    { answers_outside_a_batch, MEMORIES_INTERNAL, DEFECT "returned a result for operation 0 of 0" },
-    { uses_another_identity, MEMORIES_INTERNAL, DEFECT "sent HTTP request 0 without an identity that plugin.h names" },
+    { answers_outside_a_batch, MEMORIES_INTERNAL,
+      DEFECT "returned a result for operation 0, but the batch has only 0 operations" },
+    { uses_another_identity, MEMORIES_INTERNAL,
+      DEFECT "sent HTTP request 0 without a TLS identity that is defined in plugin.h" },
     { sends_a_short_request, MEMORIES_INTERNAL,
       DEFECT "sent HTTP request 0 without a complete struct memories_http_request" },
     { runs_out_of_memory, MEMORIES_NO_MEMORY, "out of memory" },
     { fails, MEMORIES_QUOTA, "no more machines" },
-    { asks_for_a_secret, MEMORIES_NOT_FOUND, "there is no secret secret:client/key: this call has no deployment" },
+    { asks_for_a_secret, MEMORIES_NOT_FOUND,
+      "there is no secret secret:client/key: this plugin call does not belong to a deployment" },
     { asks_for_no_secret, MEMORIES_INTERNAL, DEFECT "requested a secret without specifying its name" },
-    { uses_http, MEMORIES_UNSUPPORTED, "slot lower may not use HTTP" },
-    { uses_the_identity, MEMORIES_NOT_FOUND, "there is no identity \"deployment\": this call has no deployment" },
+    { uses_http, MEMORIES_UNSUPPORTED, "the plugin callback lower may not use HTTP" },
+    { uses_the_identity, MEMORIES_NOT_FOUND,
+      "there is no TLS identity \"deployment\": this plugin call does not belong to a deployment" },
     { NULL, MEMORIES_UNSUPPORTED,
       "provider test does not support this operation: it does not implement the slot "
       "lower" },
@@ -356,7 +362,7 @@ START_TEST(cancelling)
     ck_assert_int_eq(run_lower(&environment, stops_when_asked, NULL, &error), 0);
     atomic_store(&cancel, 1);
     ck_assert_int_eq(run_lower(&environment, stops_when_asked, NULL, &error), MEMORIES_CANCELLED);
-    ck_assert_str_eq(memories_error_message(error), "lower of provider test was stopped on request");
+    ck_assert_str_eq(memories_error_message(error), "the callback lower of provider test was stopped on request");
 }
 END_TEST
 
@@ -531,11 +537,11 @@ static const struct {
       "" },
     { answers_badly,
       { { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned a result for node/a with the unknown state 9" },
-        { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned invalid outputs for node/b: it is not a JSON object" },
+        { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned invalid outputs for node/b: the document is not a JSON object" },
         { 0, MEMORIES_INTERNAL, BATCH_DEFECT "reported an error without a complete struct memories_error_detail" } },
       "" },
     { answers_for_a_fourth,
-      { { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned a result for operation 3 of 3" },
+      { { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned a result for operation 3, but the batch has only 3 operations" },
         { MEMORIES_STATE_READY, 0, NULL },
         { MEMORIES_STATE_READY, 0, NULL } },
       "" },

@@ -166,63 +166,69 @@ static const struct {
     const char *message;
 } broken[] = {
     { "metadata_other_name", LOAD_NAME_MISMATCH,
-      "it identifies itself as provider \"other\", but its file name says provider \"broken\"" },
+      "the plugin identifies itself as provider \"other\", but its file name says provider \"broken\"" },
     { "metadata_other_kind", LOAD_NAME_MISMATCH,
-      "it identifies itself as topology \"broken\", but its file name says provider \"broken\"" },
-    { "metadata_other_major", LOAD_OTHER_MAJOR, "it was built for plugin ABI 2.0, expected 1.x" },
+      "the plugin identifies itself as topology \"broken\", but its file name says provider \"broken\"" },
+    { "metadata_other_major", LOAD_OTHER_MAJOR, "the plugin was built for plugin ABI 2.0, expected 1.x" },
     { "metadata_too_new", LOAD_NEEDS_NEWER_CORE,
-      "it requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
+      "the plugin requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
     { "undefined_symbol", LOAD_LINK, "it can't be linked: undefined symbol: memories_test_function_of_nowhere" },
     { "missing_library", LOAD_LINK,
       "it can't be linked: libmemories_test_gone.so: cannot open shared object file: No such file or directory" },
     { "without_entry_point", LOAD_NOT_A_PLUGIN,
-      "it has no function provider_broken_LTX_memories_plugin_query or memories_plugin_query" },
+      "the file has no function provider_broken_LTX_memories_plugin_query or memories_plugin_query" },
     { "null_descriptor", LOAD_NOT_A_PLUGIN, "its function memories_plugin_query returned no descriptor" },
-    { "wrong_magic", LOAD_NOT_A_PLUGIN, "its descriptor begins with 0x12345678, expected 0x4d454d50" },
-    { "other_major", LOAD_OTHER_MAJOR, "it was built for plugin ABI 2.0, expected 1.x" },
-    { "too_new", LOAD_NEEDS_NEWER_CORE, "it requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
-    { "unknown_kind", LOAD_NOT_A_PLUGIN, "its descriptor is of kind 7, expected 1 (provider) or 2 (topology)" },
-    { "short_descriptor", LOAD_TRUNCATED, "its descriptor has 40 bytes, expected at least 80" },
-    { "without_name", LOAD_TRUNCATED, "its descriptor has no name" },
-    { "without_version", LOAD_TRUNCATED, "its descriptor has no version" },
-    { "without_licence", LOAD_TRUNCATED, "its descriptor has no licence" },
-    { "without_ops", LOAD_TRUNCATED, "its descriptor has no operations" },
-    { "short_ops", LOAD_TRUNCATED, "its descriptor says that the operations have 32 bytes, expected at least 120" },
-    { "short_table", LOAD_TRUNCATED, "its operations have 24 bytes, expected at least 120" },
-    { "without_describe", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: describe" },
-    { "without_open", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: open" },
-    { "without_close", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: close" },
-    { "without_lower", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: lower" },
-    { "without_create", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: create" },
-    { "without_read", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: read" },
-    { "without_destroy", LOAD_MISSING_SLOT, "it lacks operations that every provider must have: destroy" },
+    { "wrong_magic", LOAD_NOT_A_PLUGIN, "the plugin's descriptor begins with 0x12345678, expected 0x4d454d50" },
+    { "other_major", LOAD_OTHER_MAJOR, "the plugin was built for plugin ABI 2.0, expected 1.x" },
+    { "too_new", LOAD_NEEDS_NEWER_CORE,
+      "the plugin requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
+    { "unknown_kind", LOAD_NOT_A_PLUGIN,
+      "the plugin's descriptor is of kind 7, expected 1 (provider) or 2 (topology)" },
+    { "short_descriptor", LOAD_TRUNCATED, "the plugin's descriptor has 40 bytes, expected at least 80" },
+    { "without_name", LOAD_TRUNCATED, "the plugin's descriptor has no name" },
+    { "without_version", LOAD_TRUNCATED, "the plugin's descriptor has no version" },
+    { "without_licence", LOAD_TRUNCATED, "the plugin's descriptor has no licence" },
+    { "without_ops", LOAD_TRUNCATED, "the plugin's descriptor has no table of operations" },
+    { "short_ops", LOAD_TRUNCATED,
+      "the plugin's descriptor says that the operations have 32 bytes, expected at least 120" },
+    { "short_table", LOAD_TRUNCATED, "the plugin's table of operations has 24 bytes, expected at least 120" },
+    { "without_describe", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: describe" },
+    { "without_open", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: open" },
+    { "without_close", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: close" },
+    { "without_lower", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: lower" },
+    { "without_create", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: create" },
+    { "without_read", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: read" },
+    { "without_destroy", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: destroy" },
     { "without_slots", LOAD_MISSING_SLOT,
-      "it lacks operations that every provider must have: describe, open, close, lower, create, read, destroy" },
+      "the plugin lacks operations that every provider must have: describe, open, close, lower, create, read, "
+      "destroy" },
     { "topology_without_slots", LOAD_MISSING_SLOT,
-      "it lacks operations that every topology must have: describe, plan" },
+      "the plugin lacks operations that every topology must have: describe, plan" },
     { "other_kind", LOAD_NAME_MISMATCH,
-      "it identifies itself as topology \"broken\", but its file name says provider "
+      "the plugin identifies itself as topology \"broken\", but its file name says provider "
       "\"broken\"" },
     { "other_name", LOAD_NAME_MISMATCH,
-      "it identifies itself as provider \"other\", but its file name says provider "
+      "the plugin identifies itself as provider \"other\", but its file name says provider "
       "\"broken\"" },
     { "bad_name", LOAD_NAME_MISMATCH,
-      "it identifies itself as provider \"Not A Name\", but its file name says provider \"broken\"" },
+      "the plugin identifies itself as provider \"Not A Name\", but its file name says provider \"broken\"" },
     { "init_fails", LOAD_INIT_FAILED,
-      "it could not be initialised: /etc/credentials: no credentials: permission denied" },
+      "the plugin could not be initialised: /etc/credentials: no credentials: permission denied" },
     { "init_fails_silently", LOAD_INIT_FAILED,
-      "it could not be initialised: the plugin provider broken is defective: slot init returned -1 (failed) and didn't "
-      "report why" },
-    { "describe_fails", LOAD_INIT_FAILED, "its description is invalid: words fail me" },
-    { "describe_gives_nothing", LOAD_INIT_FAILED, "its description is invalid: slot describe returned no result" },
+      "the plugin could not be initialised: the plugin provider broken is defective: slot init returned -1 (failed) "
+      "and didn't report why" },
+    { "describe_fails", LOAD_INIT_FAILED, "the plugin's description is invalid: words fail me" },
+    { "describe_gives_nothing", LOAD_INIT_FAILED,
+      "the plugin's description is invalid: the plugin's \"describe\" callback returned no result" },
     { "describe_gives_rubbish", LOAD_INIT_FAILED,
-      "its description is invalid: the plugin provider broken is defective: slot describe returned an invalid "
+      "the plugin's description is invalid: the plugin provider broken is defective: slot describe returned an invalid "
       "result: it is not JSON: unexpected end of data at byte 14" },
     { "describe_gives_no_types", LOAD_INIT_FAILED,
-      "its description is invalid: description.resource_types: must have at least 1 key, found 0" },
-    { "describe_is_too_new", LOAD_INIT_FAILED, "its description is invalid: description.version: expected 1, found 2" },
+      "the plugin's description is invalid: description.resource_types: must have at least 1 key, found 0" },
+    { "describe_is_too_new", LOAD_INIT_FAILED,
+      "the plugin's description is invalid: description.version: expected 1, found 2" },
     { "thread_key", LOAD_INIT_FAILED,
-      "its description is invalid: description.resource_types: must have at least 1 key, found 0" },
+      "the plugin's description is invalid: description.resource_types: must have at least 1 key, found 0" },
 };
 
 START_TEST(broken_plugins)
@@ -353,10 +359,10 @@ END_TEST
 START_TEST(things_that_are_no_files)
 {
     AUTO_FREE char *directory = make_directory("provider-directory.so", 0755);
-    refuse_file(directory, LOAD_NOT_A_PLUGIN, "it is not a regular file");
+    refuse_file(directory, LOAD_NOT_A_PLUGIN, "the plugin is not a regular file");
     AUTO_FREE char *fifo = below("provider-fifo.so");
     ck_assert_int_eq(mkfifo(fifo, 0600), 0);
-    refuse_file(fifo, LOAD_NOT_A_PLUGIN, "it is not a regular file");
+    refuse_file(fifo, LOAD_NOT_A_PLUGIN, "the plugin is not a regular file");
     AUTO_FREE char *missing = below("provider-missing.so");
     refuse_file(missing, LOAD_NOT_FOUND, "there is no such file");
     AUTO_FREE char *dangling = below("provider-dangling.so");
@@ -372,7 +378,7 @@ START_TEST(names_that_are_no_plugins)
                                          "provider-.so",       "provider-a-b.so" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         AUTO_FREE char *path = install_as("plain", names[i]);
-        refuse_file(path, LOAD_NAME_MISMATCH, "its file is not named provider-NAME.so or topology-NAME.so");
+        refuse_file(path, LOAD_NAME_MISMATCH, "the plugin's file is not named provider-NAME.so or topology-NAME.so");
     }
 }
 END_TEST
@@ -384,7 +390,7 @@ static void refuse_untrusted(const char *path, const char *format, ...)
 {
     struct buffer text = { 0 };
     va_list arguments;
-    buffer_add(&text, "it is not safe to load: ");
+    buffer_add(&text, "the plugin is not safe to load: ");
     va_start(arguments, format);
     buffer_vprintf(&text, format, arguments);
     va_end(arguments);
@@ -572,7 +578,7 @@ START_TEST(links_give_the_same_plugin)
     AUTO_FREE char *renamed = below("links/provider-renamed.so");
     ck_assert_int_eq(symlink(path, renamed), 0);
     refuse_file(renamed, LOAD_NAME_MISMATCH,
-                "it identifies itself as provider \"broken\", but its file name says provider \"renamed\"");
+                "the plugin identifies itself as provider \"broken\", but its file name says provider \"renamed\"");
 }
 END_TEST
 
@@ -624,7 +630,7 @@ START_TEST(the_first_file_decides)
     AUTO_FREE char *path = text_format("%s:%s::%s:%s", missing, empty, first, second);
     ck_assert_str_eq(search("broken", path, LOAD_OK, NULL)->path, good);
     AUTO_FREE char *bad = install_as("wrong_magic", "first/provider-broken.so");
-    search("broken", path, LOAD_NOT_A_PLUGIN, "its descriptor begins with 0x12345678, expected 0x4d454d50");
+    search("broken", path, LOAD_NOT_A_PLUGIN, "the plugin's descriptor begins with 0x12345678, expected 0x4d454d50");
 }
 END_TEST
 
@@ -722,7 +728,7 @@ START_TEST(the_list)
                                " \"error\": \"the built-in plugin comes first and is used\"}");
     assert_entry(list, too_new,
                  "{\"kind\": \"provider\", \"name\": \"zero\", \"abi\": \"1.99\", \"status\": \"failed\", \"failure\": "
-                 "\"needs-newer-core\", \"error\": \"it requires plugin ABI 1.99 or later, but this version of "
+                 "\"needs-newer-core\", \"error\": \"the plugin requires plugin ABI 1.99 or later, but this version of "
                  "memories has 1.5\", \"hint\": \"upgrade memories, or use an older version of this plugin\"}");
     assert_entry(list, "relative", "{\"kind\": null, \"name\": null, \"failure\": \"untrusted-path\","
                                    " \"error\": \"the plugin search path has a relative directory, expected an "
@@ -778,7 +784,7 @@ START_TEST(la_files_do_not_redirect)
     write_file(la, content, strlen(content));
     open_good(path);
     ck_assert(is_mapped(path) && !is_mapped(bait));
-    refuse_file(la, LOAD_NAME_MISMATCH, "its file is not named provider-NAME.so or topology-NAME.so");
+    refuse_file(la, LOAD_NAME_MISMATCH, "the plugin's file is not named provider-NAME.so or topology-NAME.so");
 }
 END_TEST
 
@@ -908,7 +914,8 @@ START_TEST(without_its_decorator_a_plugin_is_refused)
     enum load_failure failure = LOAD_OK;
     ck_assert_int_eq(loader_decorate(NULL, make_counting, path, NULL), 0);
     const struct plugin *plugin = loader_open_file(path, &failure, &error);
-    assert_refused(plugin, failure, error, LOAD_INIT_FAILED, path, "it could not be decorated: no decorator today");
+    assert_refused(plugin, failure, error, LOAD_INIT_FAILED, path,
+                   "the plugin could not be wrapped for tracing or fault injection: no decorator today");
 }
 END_TEST
 

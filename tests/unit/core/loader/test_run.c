@@ -102,7 +102,7 @@ START_TEST(streamed_output_has_no_limit)
     assert_error(command, MEMORIES_FAILED, 1, "the caller stopped reading the output of sh");
 
     command->size = offsetof(struct memories_command, on_output);
-    assert_error(command, MEMORIES_FAILED, 1, "sh has written more than 1048576 bytes");
+    assert_error(command, MEMORIES_FAILED, 1, "sh has written more than 1048576 bytes of output");
 }
 END_TEST
 
@@ -139,7 +139,7 @@ START_TEST(ends_without_an_exit_code)
         assert_error(COMMAND(.words = WORDS("/none")), MEMORIES_NOT_FOUND, 0,
                      "can't run /none: No such file or directory");
     assert_error(COMMAND(.words = WORDS("yes"), .max_output_bytes = 9), MEMORIES_FAILED, 1,
-                 "yes has written more than 9 bytes");
+                 "yes has written more than 9 bytes of output");
     assert_error(COMMAND(SCRIPT("kill -9 $$")), MEMORIES_FAILED, 1, "sh ended with signal 9");
     assert_error(COMMAND(SCRIPT("yes >&2"), .timeout_ms = 100), MEMORIES_TIMEOUT, 1,
                  "sh did not finish within its time limit");

@@ -120,7 +120,7 @@ START_TEST(a_lost_key_is_told_and_not_replaced)
     ck_assert_ptr_null(store_deployment_find(store, "one", &error));
     AUTO_FREE char *cause = text_format("the key %s is missing", key);
     ck_assert_str_eq(memories_error_cause(error), cause);
-    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "restore that file from a backup"));
+    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "restore the store's key file from a backup"));
     store_close(store);
     ck_assert_int_ne(access(key, F_OK), 0);
 }

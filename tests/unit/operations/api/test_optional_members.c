@@ -99,7 +99,7 @@ START_TEST(a_node_that_tells_another_address_is_updated)
 {
     describe_addresses("{}", "{\"static_address\": {\"input\": \"floating\", \"output\": \"address\"}}");
     AUTO_ERROR memories_error *error = refused_deployment("{fake: {address_output: public_ip}}");
-    expect_defect(error, "update of node/node1 is still pending (has lost its static address)");
+    expect_defect(error, "the update operation on node/node1 is still pending (has lost its static address)");
 }
 END_TEST
 

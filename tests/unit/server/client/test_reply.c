@@ -64,7 +64,7 @@ START_TEST(headers_have_an_end)
     const char *flaw = reply_take(&reply, OK, strlen(OK));
     for (size_t i = 0; !flaw && i < REPLY_HEAD_BYTES_MAX; i++)
         flaw = reply_take(&reply, "x", 1);
-    ck_assert_pstr_eq(flaw, "its headers are too long");
+    ck_assert_pstr_eq(flaw, "the response's headers are too long");
 }
 END_TEST
 

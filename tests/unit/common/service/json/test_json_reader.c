@@ -22,7 +22,7 @@ static struct json_reader reader_of(const char *text)
 START_TEST(errors_are_named_with_their_place)
 {
     static const struct refusal refusals[] = {
-        { "", "", "line 1, column 1: it ends too early" },
+        { "", "", "line 1, column 1: the text ends too early" },
         { "[1,\n 2,]", "", "line 2, column 4: a value is expected" },
         { "[,1]", "", "a value is expected" },
         { "[[]1]", "", "a comma or ]" },
