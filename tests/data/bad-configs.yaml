@@ -117,7 +117,7 @@ cases:
         size: large
     expect:
       - 'x.yaml:2: config.storage.size: expected a whole number, found "large"'
-      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its operating system image; for example 100'
   - name: 'type: number in quotes'
     topology: standalone
     text: |
@@ -133,7 +133,7 @@ cases:
         size: 100GB
     expect:
       - 'x.yaml:2: config.storage.size: expected a whole number, found "100GB"'
-      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its operating system image; for example 100'
   - name: 'type: fraction of a whole'
     topology: standalone
     text: |
@@ -142,7 +142,7 @@ cases:
           vcpus: 1.5
     expect:
       - 'x.yaml:3: config.hardware.cpu.vcpus: expected a whole number, found 1.5'
-      - '  The number of vCPUs. When root uses the provider local, this key limits the node''s CPU time; for example 4'
+      - '  The number of virtual CPUs of each machine. With `provider: local`, this key limits the node''s CPU time if you run memories as root; for example 4'
   - name: 'type: yes for true'
     topology: standalone
     text: |
@@ -166,14 +166,14 @@ cases:
         nat: 1
     expect:
       - 'x.yaml:2: config.network.nat: expected true or false, found 1'
-      - '  Whether nodes without a public address reach the internet through NAT. If false, their image must already contain everything that they need'
+      - '  Whether nodes without a public address reach the internet through NAT. If false, those nodes can''t download packages from the internet, so their operating system image must already contain all required software'
   - name: 'type: list for a mapping'
     topology: standalone
     text: |
       storage: [100]
     expect:
       - 'x.yaml:1: config.storage: expected a mapping, found a list'
-      - '  The boot disk of each node. With the defaults "1.2", this key describes the data disk of a new cloud node instead, unless `hardware.storage.data_volume` has a size'
+      - '  The size, type and speed of each node''s boot disk. Exception: with `defaults: "1.2"`, these settings apply to the separate data disk of a new cloud node instead, unless `hardware.storage.data_volume.size` is set'
   - name: 'type: text for a mapping'
     topology: standalone
     text: |
@@ -235,28 +235,28 @@ cases:
       storage: {size: 0}
     expect:
       - 'x.yaml:1: config.storage.size: must be at least 1, found 0'
-      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its operating system image; for example 100'
   - name: 'range: negative'
     topology: standalone
     text: |
       storage: {size: -100}
     expect:
       - 'x.yaml:1: config.storage.size: must be at least 1, found -100'
-      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its operating system image; for example 100'
   - name: 'range: too large a disk'
     topology: standalone
     text: |
       storage: {size: 1000000}
     expect:
       - 'x.yaml:1: config.storage.size: must be at most 65536, found 1000000'
-      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its operating system image; for example 100'
   - name: 'range: no processor'
     topology: standalone
     text: |
       hardware: {cpu: {vcpus: 0}}
     expect:
       - 'x.yaml:1: config.hardware.cpu.vcpus: must be at least 1, found 0'
-      - '  The number of vCPUs. When root uses the provider local, this key limits the node''s CPU time; for example 4'
+      - '  The number of virtual CPUs of each machine. With `provider: local`, this key limits the node''s CPU time if you run memories as root; for example 4'
   - name: 'range: no memory'
     topology: standalone
     text: |
@@ -277,7 +277,7 @@ cases:
       scaling: {target_cpu_utilization: 170}
     expect:
       - 'x.yaml:1: config.scaling.target_cpu_utilization: must be at most 100, found 170'
-      - '  The target for the average CPU utilization of the nodes, in percent. Autoscaling requires this key. A swarm also needs `swarm.max_nodes` and at least one worker; for example 70'
+      - '  The target for the average CPU utilization of the nodes, in percent. Autoscaling requires this key. To autoscale a Docker swarm, you also need `swarm.max_nodes` and at least one worker node; for example 70'
   - name: 'range: negative cooldown'
     topology: standalone
     text: |
@@ -481,7 +481,7 @@ cases:
       instance_type: t3 xlarge
     expect:
       - 'x.yaml:1: config.instance_type: "t3 xlarge" is not valid as the instance type'
-      - '  The EC2 instance type of the nodes on AWS. The default is t3.medium, or a current-generation type that satisfies `hardware`; for example "t3.xlarge"'
+      - '  The EC2 instance type of the nodes on AWS. The default is t3.medium, or a current-generation type that meets the minimum requirements in the key `hardware`; for example "t3.xlarge"'
   - name: 'pattern: project'
     topology: standalone
     text: |
@@ -495,7 +495,7 @@ cases:
       logging: {cloudwatch: {log_group: 'a b'}}
     expect:
       - 'x.yaml:1: config.logging.cloudwatch.log_group: "a b" is not valid as the log group'
-      - '  The name of the log group, which consists of letters, digits and the characters . - _ / #. The default is /memories/ID; for example "/aws/standalone/instance"'
+      - '  The name of the log group, which consists of letters, digits and the characters . - _ / #. The default is /memories/ID, where ID is the deployment''s id; for example "/aws/standalone/instance"'
   - name: 'missing: id of a node'
     topology: consensus
     text: |
@@ -792,7 +792,7 @@ cases:
           size: none
     expect:
       - 'x.yaml:4: config.storage.size: expected a whole number, found "none"'
-      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its operating system image; for example 100'
   - name: 'notations of docker-compose'
     topology: swarmed
     text: |
@@ -828,7 +828,7 @@ cases:
       - 'x.yaml:1: config.region: expected a string, found 5'
       - '  put the value in quotes: "5"'
       - 'x.yaml:4: config.node_specs[0].zone: expected a string, found a list'
-      - '  The availability zone within the region. On Azure, the zones are "1", "2" and "3". By default, the nodes of each role are spread over three zones that offer the machine type; for example "us-west-2a"'
+      - '  The availability zone in which the nodes are created, within the cloud region. On Azure, the zones are "1", "2" and "3". By default, the nodes of each role (such as the managers or the workers of a Docker swarm) are spread over three zones that offer the machine type; for example "us-west-2a"'
       - 'x.yaml:5: config.node_specs[1]: the key `id` is missing'
       - '  The name of the member''s node. It must be a DNS label; for example "node1"'
       - 'x.yaml:10: config.network.subnets.privat: `privat` is not a known key'
@@ -845,9 +845,9 @@ cases:
         to: /var/backups
     expect:
       - 'x.yaml:1: config.healing.after: "2min" is not valid as the time before a node is healed'
-      - '  How long a node must have been failing before the agent heals it. Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
+      - '  How long a node must have been failing its health checks before the daemon `memories agent` restarts or replaces the node. Write a whole number followed by s, m, h or d (seconds, minutes, hours or days), or a number of seconds; for example "90m"'
       - 'x.yaml:3: config.backup.every: must be at least 1, found 0'
-      - '  The interval between scheduled backups. Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
+      - '  The interval between scheduled backups. Write a whole number followed by s, m, h or d (seconds, minutes, hours or days), or a number of seconds; for example "90m"'
   - name: 'agent: a webhook is not repeated, and an address can''t be an option of sendmail'
     topology: standalone
     text: |
@@ -856,6 +856,6 @@ cases:
         mail: [-operator@example.com]
     expect:
       - 'x.yaml:2: config.notify.webhook: the value is not valid as the URL that gets each notification'
-      - '  A URL that receives each notification as JSON. Give a URL that starts with https:// or http://, or secret:NAME; for example "secret:webhook"'
+      - '  A URL to which the daemon `memories agent` sends each notification about a failure or an alert, as JSON. Give a URL that starts with https:// or http://, or secret:NAME; for example "secret:webhook"'
       - 'x.yaml:3: config.notify.mail[0]: "-operator@example.com" is not valid as the e-mail address'
       - '  for example "operator@example.com"'
