@@ -130,7 +130,7 @@ void check_told_error(struct check *check, const char *slot, const memories_erro
     if (memories_error_code(error) == MEMORIES_NO_MEMORY)
         return;
     if (!error->message || !*message)
-        check_break(check, RULE_ERRORS, slot, "report what failed, and why",
+        check_break(check, RULE_ERRORS, slot, "give the error a message that says what failed, and why",
                     "the plugin reported an error (%s) without a message",
                     memories_code_name(memories_error_code(error)));
     else if (end[-1] == '.' || strchr(message, '\n'))
@@ -287,8 +287,8 @@ static void on_problem(const struct schema_problem *problem, void *user_data)
 {
     const struct problems *problems = user_data;
     check_break(problems->check, RULE_DOCUMENTS, problems->slot,
-                problem->hint ? problem->hint : "docs/sdk/documents.md describes the document", "%s: %s", problem->path,
-                problem->message);
+                problem->hint ? problem->hint : "see docs/sdk/documents.md for the format of this JSON document",
+                "%s: %s", problem->path, problem->message);
 }
 
 bool check_schema(struct check *check, const char *slot, const char *schema_text, const char *name,

@@ -50,7 +50,7 @@ static void compare(struct check *check, const struct object *expected, const ch
     }
     if (expected->is_node && expected->state == MEMORIES_STATE_READY && strcmp(slot, "discover") &&
         !json_get_string(outputs, "address"))
-        check_fail(check, slot, NULL, "%s, %s has no output address", when, expected->key);
+        check_fail(check, slot, NULL, "%s, %s has no output `address`", when, expected->key);
 }
 
 /* Reads into a copy, so that the model stays as it is. */
@@ -82,9 +82,10 @@ static void compare_marks(struct check *check, const struct object *object, json
         check_break(check, RULE_TOKENS, "discover",
                     "return at least the first 8 digits of the token, which the core uses to detect "
                     "duplicates",
-                    "%s was created with the token %s, but is found with %s", object->key, object->token, token);
+                    "%s was created with the token %s, but `discover` reports the token %s", object->key, object->token,
+                    token);
     if (node && object->is_node && !text_equals(node, object->node))
-        check_fail(check, "discover", NULL, "%s is found as the node %s", object->key, node);
+        check_fail(check, "discover", NULL, "`discover` assigns %s to the wrong node, %s", object->key, node);
 }
 
 static bool discover_agrees(struct rehearsal *rehearsal, const char *when)

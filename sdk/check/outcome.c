@@ -29,7 +29,9 @@ static char *crash_text(json_object *crash)
     const char *memory = json_get_string(crash, "memory"), *how = json_get_string(crash, "how");
     const char *call = json_get_string(crash, "call");
     if (call)
-        return text_format("the plugin called %s, but a pure slot may read only its request", call);
+        return text_format("the plugin called %s, but a pure slot may read only its request, and must have no side "
+                           "effects",
+                           call);
     if (memory && !strcmp(how, "expired"))
         return text_format("the plugin used %s after the slot had returned", memory);
     if (memory)

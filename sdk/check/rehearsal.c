@@ -106,7 +106,7 @@ static bool prepare(struct rehearsal *rehearsal, json_object *earlier, json_obje
         if ((earlier && json_set_string(request, "reason", "scale")) || (more && json_set_all(request, more)))
             return check_no_memory(check);
         AUTO_JSON json_object *answer = request ? check_ask(check, "prepare", rehearsal->instance, request) : NULL;
-        if (!answer || !check_schema(check, "prepare", schema_choices, "the result of prepare", answer))
+        if (!answer || !check_schema(check, "prepare", schema_choices, "the result of `prepare`", answer))
             return false;
         rehearsal->choices = json_ref(json_get_object(answer, "choices"));
         if (late_addresses_fill(rehearsal->choices, earlier))
@@ -182,7 +182,7 @@ static bool lower(struct rehearsal *rehearsal)
     struct check *check = rehearsal->check;
     AUTO_JSON json_object *request = rehearsal_lower_request(rehearsal);
     AUTO_JSON json_object *answer = request ? check_ask(check, "lower", rehearsal->instance, request) : NULL;
-    if (!answer || !check_schema(check, "lower", schema_resources, "the result of lower", answer))
+    if (!answer || !check_schema(check, "lower", schema_resources, "the result of `lower`", answer))
         return false;
     rehearsal->resources = driver_select_resources(check, json_get_array(answer, "resources"));
     if (!rehearsal->resources)
@@ -260,8 +260,11 @@ static bool carry_objects(struct rehearsal *rehearsal, struct rehearsal *next)
 {
     array_each(rehearsal->objects, rehearsal->count, object)
         if (object->tries && !ARRAY_FIND(next->objects, next->count, key, object->key))
-            return check_fail(rehearsal->check, "lower", "derive keys from names, not from addresses",
-                              "with the assigned addresses, the result omits %s, which already exists", object->key);
+            return check_fail(
+                rehearsal->check, "lower", "derive resource keys from names, not from addresses",
+                "when the plugin is called again with the nodes' assigned addresses, its result omits %s, "
+                "which already exists",
+                object->key);
 
     /* Each object goes to its previous index, as far as that exists. */
     for (size_t i = 0; i < rehearsal->count; i++) {

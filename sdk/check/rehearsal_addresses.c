@@ -37,7 +37,9 @@ static int select_with_dependencies(const char *key, void *user_data)
     const struct object *object = ARRAY_FIND(rehearsal->objects, rehearsal->count, key, key);
     if (object->is_node) {
         check_break(rehearsal->check, RULE_ADDRESSES, "lower", ADDRESS_HINT,
-                    "an `address_resource` is, or depends on, %s, which needs the address", key);
+                    "a node's `address_resource` must be created before any node, but it is, or depends on, the "
+                    "node resource %s, which needs the address",
+                    key);
         return MEMORIES_INVALID;
     }
 
@@ -109,7 +111,8 @@ static bool assign(struct rehearsal *rehearsal, json_object *choices)
         const struct object *holder = holder_of(rehearsal, choice);
         if (holder && (holder->state != MEMORIES_STATE_READY || !json_get_string(holder->outputs, "address"))) {
             check_break(rehearsal->check, RULE_ADDRESSES, "create", ADDRESS_HINT,
-                        "%s is not ready with an output `address` for %s", holder->key, node);
+                        "the address resource %s is not ready, or has no output `address` for node %s", holder->key,
+                        node);
             return false;
         }
         if (holder && late_addresses_assign(choice, holder->outputs))
@@ -128,7 +131,8 @@ static bool keeps_holder(struct rehearsal *rehearsal, const struct object *holde
             continue;
 
         check_break(rehearsal->check, RULE_ADDRESSES, "lower", ADDRESS_HINT,
-                    "the assigned address changes the input %s of %s, which replaces the resource", input, holder->key);
+                    "once the address is assigned, the input %s of %s changes, which would replace that resource",
+                    input, holder->key);
         return false;
     }
     return true;

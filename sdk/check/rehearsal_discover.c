@@ -44,7 +44,7 @@ json_object *rehearsal_discover(struct rehearsal *rehearsal, const char *deploym
         return NULL;
     json_object *resources = json_get_array(answer, "resources");
     if (!resources) {
-        check_fail(check, "discover", "docs/sdk/documents.md describes the result",
+        check_fail(check, "discover", "see docs/sdk/documents.md for the format of the result",
                    "the result has no array `resources`");
         return NULL;
     }

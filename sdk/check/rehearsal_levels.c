@@ -68,12 +68,14 @@ bool rehearsal_wait(struct rehearsal *rehearsal)
     uint32_t wait_ms;
     for (size_t count; (count = gather_pending(rehearsal, objects, &wait_ms));) {
         if (clock_monotonic_ms() - began_ms > rehearsal_timeout_ms(rehearsal, objects[0]->type))
-            return check_fail(rehearsal->check, "read", "report ready or broken in time, or raise the type's timeout_s",
-                              "%s is still pending after the %lld s that its type allows", objects[0]->key,
-                              (long long)rehearsal_timeout_ms(rehearsal, objects[0]->type) / 1000);
+            return check_fail(
+                rehearsal->check, "read",
+                "report the state \"ready\" or \"broken\" in time, or raise the resource type's `timeout_s`",
+                "%s is still pending after the %lld s that its type allows", objects[0]->key,
+                (long long)rehearsal_timeout_ms(rehearsal, objects[0]->type) / 1000);
         if (objects[0]->poll_after_ms > rehearsal_timeout_ms(rehearsal, objects[0]->type))
             check_break(rehearsal->check, RULE_WAITING, NULL, NULL,
-                        "the poll_after_ms of %s exceeds its type's timeout_s", objects[0]->key);
+                        "the `poll_after_ms` of %s exceeds the `timeout_s` of its resource type", objects[0]->key);
         guard_await(objects[0]->key);
         clock_wait(wait_ms, NULL);
         struct batch_request request = { .slot = "read", .known = true, .under_way = true, .record = true };

@@ -112,7 +112,7 @@ static int check_options(const char *path, const struct check_options *options, 
         return error_with_hint(error, MEMORIES_INVALID, "test a provider with `memories doctor --trial`",
                                "--live applies only to topologies");
     if (!options->is_live && options->only && strstr(options->only, "live-"))
-        return error_set(error, MEMORIES_INVALID, "the cases live-… require --live");
+        return error_set(error, MEMORIES_INVALID, "the cases whose names begin with live- require --live");
     for (const char *at = options->only; at && *at;) {
         size_t length = strcspn(at, ",");
         AUTO_FREE char *name = strndup(at, length);
@@ -221,7 +221,9 @@ json_object *check_run(const char *file, const struct check_options *options, ch
     if (!failed && !absolute) {
         failed = error_set_errno(error, errno, "can't check %s", file);
         if (!strchr(file, '/'))
-            error_hint(error, "check requires the path of a plugin file; `memories-plugin doctor %s` shows the path",
+            error_hint(error,
+                       "the command `check` requires the path of a plugin file; `memories-plugin doctor %s` shows "
+                       "the path",
                        file);
     }
     if (!failed)

@@ -64,7 +64,9 @@ static bool plan(struct scene *scene)
     AUTO_JSON json_object *spec = request ? check_call(check, check_slot("plan"), NULL, request, &error) : NULL;
     if (error && memories_error_code(error) == MEMORIES_INVALID) {
         check_told_error(check, "plan", error);
-        check_skip(check, "plan refuses this configuration (%s): pass a valid configuration with --config FILE",
+        check_skip(check,
+                   "the slot `plan` refuses this configuration (%s): pass a valid configuration with --config "
+                   "FILE",
                    memories_error_message(error));
         memories_error_free(error);
         return false;

@@ -185,7 +185,7 @@ int32_t access_require_ssh(struct memories_call *call)
 
     return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL,
                        "install the OpenSSH client, version 8.5 or later, or correct ~/.ssh/config",
-                       "the ssh client on this machine is not usable: %s", plugin_run_problem(call, result));
+                       "the ssh client on this computer is not usable: %s", plugin_run_problem(call, result));
 }
 
 /* ---- Finding out who answers ---- */

@@ -197,7 +197,7 @@ static int32_t choose_keys(const struct design *design)
 
     if (!json_count(keys) && !json_get_bool(json_get(design->request, "spec"), "login_key", false))
         return plugin_fail(design->call, MEMORIES_INVALID, "config.ssh_keys",
-                           "add your public key to this list, or set login_key: true",
+                           "add your public key to config.ssh_keys, or set login_key: true",
                            "no SSH key would be able to log in to the machines");
     if (json_get(design->request, "choices") || configured)
         return MEMORIES_OK;
@@ -297,7 +297,7 @@ int32_t design_prepare(void *instance, struct memories_call *call, const char *t
     if (!request)
         return MEMORIES_INVALID;
     if (!json_get_object(request, "spec"))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request for the slot prepare contains no spec");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request for the slot `prepare` contains no `spec`");
 
     AUTO_JSON json_object *result = json_object_new_object(), *entries = json_object_new_array();
     struct memories_error_detail error;

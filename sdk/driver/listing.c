@@ -97,12 +97,12 @@ static int replace_name(struct memories_call *call, json_object *machine)
 /* The account's other machines are none of the kit's business, whatever the driver says of them. */
 json_object *listing_check(struct memories_call *call, const char *text, struct memories_error_detail *error)
 {
-    static const char hint[] = "this is a bug in the driver; see `list` in docs/sdk/drivers.md";
+    static const char hint[] = "this is a bug in the driver; see the function `list` in docs/sdk/drivers.md";
     AUTO_JSON json_object *given = text ? json_tokener_parse(text) : NULL;
     json_object *machines = json_get_array(given, "machines");
     if (!machines) {
         functions_fail(call, error, MEMORIES_INTERNAL, hint,
-                       "the result of the driver's function list has no array `machines`");
+                       "the result of the driver's function `list` has no array `machines`");
         return NULL;
     }
 

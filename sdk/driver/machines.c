@@ -84,8 +84,8 @@ static int32_t answer_gone(const struct task *task, bool is_awaited)
 
     struct memories_error_detail error;
     functions_fail(task->call, &error, MEMORIES_FAILED,
-                   "look for the machine in the hosting service's console, and delete it if it exists; the driver's "
-                   "function list must return each machine under the name that it was created with",
+                   "look for the machine in the hosting service's console, and delete it if it exists; the "
+                   "driver's function `list` must return each machine under the name that it was created with",
                    "the hosting service accepted the order for machine %s but still does not list it after %lld s",
                    task->name, (long long)(task->driver->lag_ms / 1000));
     return answer_error(task, error);
@@ -146,8 +146,8 @@ static void warn_of_twins(const struct task *task)
 
         provider_remember(task->driver->ssh, "twin", id, "");
         plugin_log(task->call, MEMORIES_LOG_WARNING,
-                   "machine %s (id %s) is billed but not used, because %s uses machine %s. Delete the unused machine "
-                   "in the hosting service's console",
+                   "machine %s (id %s) is billed but not used, because node %s uses machine %s. Delete the "
+                   "unused machine in the hosting service's console",
                    json_get_string(other, "name"), id, listing_label(own, LABEL_NODE), task->name);
     }
 }

@@ -28,7 +28,7 @@ enum {
     READER_WAIT_MS = 20,       /* for room in the program's input, before its output is read again */
 };
 
-#define PROTOCOL_HINT "docs/sdk/plugins-any-language.md describes what a plugin must read and print"
+#define PROTOCOL_HINT "see docs/sdk/plugins-any-language.md for what a plugin must read and print"
 
 extern const char schema_messages[];
 
@@ -41,7 +41,7 @@ static json_object *description; /* NULL until this process has served `describe
 static json_object *parse_message(const char *line, memories_error **error)
 {
     static pthread_mutex_t schema_lock = PTHREAD_MUTEX_INITIALIZER;
-    AUTO_JSON json_object *message = json_parse(line, "a line of its standard output", error);
+    AUTO_JSON json_object *message = json_parse(line, "a line of the plugin's standard output", error);
     LOCK_SCOPE(&schema_lock);
     return schema_require(messages, message, "message", error) ? NULL : STEAL(message);
 }

@@ -45,4 +45,5 @@ contains "$out" "failed load: $plugin: the plugin requires plugin ABI 1.$next or
 
 build trusts 's/^    \*opened = instance;/    memories_kit_plugin_host->more(call);\n&/'
 expect 1 memories-plugin check "$plugin"
-contains "$out" 'failed old-core: open: the plugin read past the end of the host table of the oldest core that it supports'
+contains "$out" \
+    'failed old-core: open: the plugin read past the end of the host table of the oldest core that the plugin supports'

@@ -27,7 +27,7 @@ broken linking 'linked with libmemories-core' $p 's/^#include "cloud.h"/&\n/'
 extra_ldflags=''
 
 # Versions
-broken old-core 'the plugin read past the end of the host table of the oldest core that it supports' $p \
+broken old-core 'the plugin read past the end of the host table of the oldest core that the plugin supports' $p \
     's/= memories_kit_plugin_init,/= init,/' \
     's/^#include <memories\/kit.h>/&\nstatic int32_t init(const struct memories_host *given, struct memories_call *call) { (void)*(void *volatile const *)((const char *)given + given->size); return memories_kit_plugin_init(given, call); }/'
 broken versions 'prepare: the plugin accepted a request of version 2' $p \
@@ -70,7 +70,7 @@ broken pure 'a different result at another time' $p \
     '/^static int add_machine/,/^}/s/^    return failed;/    return memories_kit_json_set_string(inputs, "h", getenv("HOME"));/'
 broken pure 'the plugin called openat' $p \
     '/^static int add_machine/,/^}/s/^    return failed;/    FILE *f = fopen("\/etc\/passwd", "r"); if (f) fclose(f);\n&/'
-broken pure 'requested the time from the host' $p '/^static int32_t lower/,/^}/s/^    return memories_kit_plugin_result/    memories_kit_plugin_host->now_ms(call);\n&/'
+broken pure 'asked the host for the time' $p '/^static int32_t lower/,/^}/s/^    return memories_kit_plugin_result/    memories_kit_plugin_host->now_ms(call);\n&/'
 
 # Batches
 broken read-unknown 'read: .*not there' $p '/^static int32_t read_one/,/^}/s/^    return/    if (!find(work)) return fail_operation(work, MEMORIES_NOT_FOUND, NULL, "not there");\n&/'
@@ -83,15 +83,15 @@ broken create 'unknown state 9' $p '/^static uint32_t state_of/,/^}/s/MEMORIES_S
 broken create 'returned invalid outputs' $p \
     's/state, outputs, CLOUD/state, json_object_new_array(), CLOUD/'
 broken create 'still pending after the 1 s' $p 's/\\"timeout_s\\": 60/\\"timeout_s\\": 1/' 's/return now_ms < object->ready_ms ?/return now_ms ?/'
-broken create 'has no output address' $p 's/failed |= memories_kit_json_set_string(outputs, "address", object->address);//'
+broken create 'has no output .address.' $p 's/failed |= memories_kit_json_set_string(outputs, "address", object->address);//'
 broken create 'have the same instance_id' $p 's/failed |= memories_kit_json_set_string(outputs, "instance_id", object->id);/failed |= memories_kit_json_set_string(outputs, "instance_id", "machine");/'
 broken create-again 'objects are found' cloud.c '/^struct cloud_object \*cloud_create/,/^}/s/if (known)/if (0)/'
-broken create-again 'objects are found after creating with the same tokens from another instance' $p \
+broken create-again 'objects are found after another plugin instance repeated .create. with the same tokens' $p \
     's/^static void close_instance/static int closed;\n&/' '/^static void close_instance/,/^}/s/^    free(instance);/&\n    closed = 1;/' \
     's/\.token = operation->token/.token = memories_kit_plugin_format(work->call, "%s%s", operation->token, closed ? "x" : "")/'
 broken found-again 'is absent, expected ready' $p \
     '/^static struct cloud_object \*find(/,/^}/s/^    if (id)/    if (!id) return NULL;\n&/'
-broken update 'had the outputs' $p \
+broken update 'the outputs of .* changed from' $p \
     's/cloud_update(object, &order);/object->id[0] = 120;/'
 broken power 'is ready, expected stopped' $p '/^static int32_t power_one/,/^}/s/work->operation->power_on != 0/true/'
 broken power 'already' $p '/^static int32_t power_one/,/^}/s/^    if (object)$/    if (object \&\& object->on == (work->operation->power_on != 0)) return fail_operation(work, MEMORIES_CONFLICT, NULL, "already so");\n&/'
@@ -101,14 +101,14 @@ broken power 'is ready, expected stopped' $p 's/\.on = operation->power_on != 0/
 broken power 'no resource type in its description declares .power.' $p 's/\\"power\\": true,//'
 broken destroy 'not there' $p '/^static int32_t destroy_one/,/^}/s/^    if (object)/    if (!object) return fail_operation(work, MEMORIES_NOT_FOUND, NULL, "not there");\n&/'
 broken destroy 'is ready, expected absent' $p '/^static int32_t destroy_one/,/^}/s/cloud_delete(object);/(void)object;/'
-broken discover 'was created but is not found' $p \
+broken discover 'was created, but .discover. does not find it' $p \
     's/if (deployment && !memories_kit_text_equals/if (!object->address) continue; &/'
 broken discover 'the plugin returned a resource of' $p \
     's/if (deployment && !memories_kit_text_equals.*/if (0)/'
 broken discover 'in a request for all deployments, the plugin found 0 objects' $p \
     's/if (deployment && !memories_kit_text_equals/if (!memories_kit_text_equals/'
-broken discover 'but read reports ready' $p '/^static int add_discovered/,/^}/s/states\[state_of(object, now_ms)\]/"pending"/'
-broken discover 'is found without outputs' $p 's/failed |= memories_kit_json_set_new(resource, "outputs", outputs_of(object));//'
+broken discover 'but .read. reports ready' $p '/^static int add_discovered/,/^}/s/states\[state_of(object, now_ms)\]/"pending"/'
+broken discover 'reports .* without .outputs.' $p 's/failed |= memories_kit_json_set_new(resource, "outputs", outputs_of(object));//'
 broken apart 'of one deployment is absent after another deployment was deleted' cloud.c '/^struct cloud_object \*cloud_find_id/,/^}/s/^    return object;/    if (!object) return NULL; for (struct cloud_object *o = objects; o; o = o->next) if (!strcmp(o->key, object->key)) object = o;\n    return object;/'
 
 broken apart 'after another deployment without resources was deleted' $p \
@@ -116,12 +116,12 @@ broken apart 'after another deployment without resources was deleted' $p \
 broken destroy 'is ready, expected absent' $p '/^static int32_t destroy_one/,/^}/s/^    if (object)/    if (object \&\& work->operation->outputs)/'
 
 # Looking
-broken metrics 'ms after the start, but the period is' $p 's/memories_kit_json_set_int(point, "timestamp_ms", at_ms)/memories_kit_json_set_int(point, "timestamp_ms", at_ms + 1)/'
+broken metrics 'ms after .start_ms., which is outside the requested range or not a multiple' $p 's/memories_kit_json_set_int(point, "timestamp_ms", at_ms)/memories_kit_json_set_int(point, "timestamp_ms", at_ms + 1)/'
 broken metrics 'cpu_utilization is 250 per cent' $p 's/strcmp(metric, "memory_usage") ? 0.0/strcmp(metric, "memory_usage") ? 250.0/'
 broken metrics 'has no list metrics.disk_io' $p 's/failed = add_metric(call, memories_kit_json_set_new_array(metrics_found, metric)/if (!strcmp(metric, "disk_io")) continue;\n        &/'
 broken metrics 'belongs to no node of the deployment' $p 's/failed = memories_kit_json_set_string(series, "node", memories_kit_json_get_string(resource, "node"));/failed = memories_kit_json_set_string(series, "node", "nobody");/'
 broken logs 'which is not a node of the deployment' $p 's/memories_kit_plugin_host->stream(call, node, line/memories_kit_plugin_host->stream(call, "nobody", line/'
-broken logs 'the request was for node node3, but the plugin sent text of' $p '/^static int32_t logs/,/^}/s/(!wanted || !strcmp(wanted, node))/true/'
+broken logs 'the request was for the logs of node node3, but the plugin sent log output for' $p '/^static int32_t logs/,/^}/s/(!wanted || !strcmp(wanted, node))/true/'
 broken logs 'the reader stopped after the first chunk' $p '/^static int32_t send_log/,/^}/s/if (memories_kit_plugin_host->stream(call, node, line, strlen(line)))/for (int n = 0; n < 9; n++) if (memories_kit_plugin_host->stream(call, node, line, strlen(line)) \&\& n > 9)/'
 broken logs 'did not finish within 5 seconds' $p 's/^    const char \*wanted = memories_kit_json_get_string(document, "node");/&\n    while (json_object_get_boolean(json_object_object_get(document, "follow")));/'
 

@@ -12,7 +12,7 @@ broken plan 'two nodes are called primary' $t \
     's/add_node(&spec, roles\[i\]/add_node(\&spec, roles[0]/'
 broken plan 'which does not exist' $t \
     's/^    return memories_kit_spec_finish/    memories_kit_json_set_string(memories_kit_json_at(spec.nodes, 0), "subnet", "elsewhere");\n&/'
-broken plan 'is of the topology "other"' $t \
+broken plan 'field .topology. is "other"' $t \
     's/request, "broken"/request, "other"/'
 broken plan '%z' $t \
     's/"infinity"/"%z"/'

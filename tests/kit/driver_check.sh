@@ -30,10 +30,10 @@ equal "$(cat logins)" ""
 
 echo "people are told why a case does not apply"
 expect 0 memories-plugin check --only driver-power,driver-login,lower,create,firewall plugins/provider-rental.so
-contains "$out" "n/a lower: the kit implements this for a machine driver"
-contains "$out" "n/a driver-power: the driver has no function power"
-contains "$out" "n/a driver-login, firewall: the case requires a real machine: see --log-in"
-contains "$out" "n/a create: for a machine driver, see driver-create"
+contains "$out" "n/a lower: a machine driver does not need this case"
+contains "$out" "n/a driver-power: the driver has no function \`power\`"
+contains "$out" "n/a driver-login, firewall: this test case requires a real machine: see the option --log-in"
+contains "$out" "n/a create: for a machine driver, see the case driver-create"
 
 echo "an interrupted check deletes its machines"
 has_machines() { machine_names | finds '^memories-check-'; }

@@ -33,8 +33,8 @@ done
 echo "a failure skips the later cases"
 plugin=topology-python/topology-python.exec
 expect 1 memories-plugin check --live --timeout 300 --only live-stop --write 'echo full >&2; false' --read true $plugin
-contains "$out" 'deploy has finished, but the command that writes the mark fails (exit 1): full'
-contains "$out" 'skipped live-stop: the case live-deploy left no working deployment'
+contains "$out" 'deploy has finished, but the command that writes the test value fails (exit 1): full'
+contains "$out" 'skipped live-stop: the earlier test case live-deploy left no working deployment'
 nothing_is_left
 
 echo "but not one that leaves the deployment intact"

@@ -11,10 +11,10 @@ while read -r address finding; do
     contains "$out" "$finding"
 done <<'END'
 jar://overwrites has replaced an object
-jar://cuts-at-nul get does not return the bytes that were stored
+jar://cuts-at-nul `get` does not return the bytes that were stored
 jar://has-one-page do not contain each object exactly once
-jar://appends download does not return the file that was uploaded
-pot://good lack the scheme of the address
+jar://appends `download` does not return the file that was uploaded
+pot://good the URL scheme of the storage address is not listed
 END
 
 expect 3 memories-plugin check --only place "$jar"

@@ -33,7 +33,7 @@ static const char *node_problem(struct swarm *swarm, const struct swarm_node *no
     if (node->problem)
         return node->problem;
     if (strcmp(node->swarm_state, "active"))
-        return swarm_format(swarm, "the swarm state of its Docker engine is %s", node->swarm_state);
+        return swarm_format(swarm, "the node's Docker engine reports the swarm state %s", node->swarm_state);
     if (!swarm->nodes_listed)
         return NULL; /* nobody knows more */
     if (!node->listed)

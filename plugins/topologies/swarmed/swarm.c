@@ -122,7 +122,7 @@ static void take_version(struct swarm *swarm, struct swarm_node *node, const str
     unsigned major = 0, minor = 0, known = 0;
     if (!header || sscanf(header, "%u.%u", &major, &minor) != 2 || major != 1 || minor < API_MINOR_MIN) {
         node->is_too_old = true;
-        node->problem = swarm_format(swarm, "its Docker engine has the API version %s, but 1.%d is required",
+        node->problem = swarm_format(swarm, "the node's Docker engine has the API version %s, but 1.%d is required",
                                      header ? header : "(none)", API_MINOR_MIN);
         return;
     }
@@ -288,8 +288,8 @@ const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *nod
     if (!*name || !strcmp(name, node->name))
         return NULL;
     return swarm_format(swarm,
-                        "%s has the host name \"%.64s\", so no service can be bound to the node; prevent its machine "
-                        "image from changing the host name, and restart the node",
+                        "node %s has the host name \"%.64s\" instead of its node name, so no service can be bound to "
+                        "it; prevent the machine image from changing the host name, and restart the node",
                         node->name, name);
 }
 

@@ -28,8 +28,12 @@ static bool is_lowered(struct specimen *specimen, const char *member)
 
     if (!json_equal(resources, specimen->rehearsal.resources))
         return true;
-    return check_fail(check, "lower", "implement that field, or remove `accounts` from the choices",
-                      "the provider's choices declare accounts, but a service's `%s` changes no resource", member);
+    return check_fail(check, "lower",
+                      "implement that field of a service, or remove `accounts` from the `choices` that prepare "
+                      "returns",
+                      "the provider's `choices` declare `accounts`, but setting a service's `%s` changes no "
+                      "resource",
+                      member);
 }
 
 /* The core sends no `user` to other providers, so the question is asked with an ordinary node. */
@@ -40,13 +44,12 @@ static bool has_accounts(struct check *check)
         return false;
 
     if (!promises_accounts(rehearsal.choices)) {
-        check_not_applicable(check, "the provider's choices declare no accounts");
+        check_not_applicable(check, "the provider does not declare `accounts` in its `choices`");
         return false;
     }
     if (!json_get_bool(check->plugin->description, "accounts", true))
         return check_fail(check, "prepare", NULL,
-                          "the provider's choices declare accounts, but its description says that it has "
-                          "none");
+                          "the provider's `choices` declare `accounts`, but its description sets `accounts` to false");
     return true;
 }
 

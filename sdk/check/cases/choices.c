@@ -12,7 +12,9 @@ static void compare_choices(struct check *check, const char *name, json_object *
     for (size_t i = 0; i < ARRAY_COUNT(lasting); i++) {
         const char *had = json_get_string(before, lasting[i]), *has = json_get_string(now, lasting[i]);
         if (had && !rehearsal_awaits_address(before) && !text_equals(had, has))
-            check_fail(check, "prepare", "keep the choices from the request: a node whose address changes is replaced",
+            check_fail(check, "prepare",
+                       "return the request's `choices` unchanged for existing nodes, because a node whose address "
+                       "changes is replaced",
                        "%s, the %s of %s is %s, but was %s before", when, lasting[i], name, has ? has : "missing", had);
     }
 }
@@ -24,8 +26,8 @@ static void compare_resource(struct check *check, const struct object *object, j
     json_object *type = json_get(json_get(check->plugin->description, "resource_types"), object->type);
     json_object *before = json_find(resources, "key", object->key), *names = json_get(type, "replace_on");
     if (!json_says(before, "node", object->node)) {
-        check_fail(check, "lower", "derive keys from names, not from positions", "%s, %s has a different key: %s", when,
-                   object->node, object->key);
+        check_fail(check, "lower", "derive resource keys from node names, not from the nodes' positions in the list",
+                   "%s, %s has a different key: %s", when, object->node, object->key);
         return;
     }
     if (rehearsal_awaits_address(choice)) /* placeholders change */
@@ -89,9 +91,9 @@ void case_choices(struct check *check)
         const char *names[5];
     } changes[] = {
         { "after the first node was removed", { "node2", "node3" } },
-        { "after a node was added at the end", { "node2", "node3", "node4" } },
-        { "after the order has changed", { "node4", "node3", "node2" } },
-        { "after a node was added in front", { "node20", "node4", "node2" } },
+        { "after a node was added at the end of the list", { "node2", "node3", "node4" } },
+        { "after the nodes were reordered", { "node4", "node3", "node2" } },
+        { "after a node was added at the start of the list", { "node20", "node4", "node2" } },
         { "after a removed node was added again", { "node1", "node2", "node20" } },
     };
     AUTO_REHEARSAL struct rehearsal rehearsal;

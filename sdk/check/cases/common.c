@@ -69,7 +69,8 @@ static void check_narrowed(struct check *check, json_object *properties)
             known = json_get(json_get(core, "$defs"), slash + 1);
         json_object *wanted = json_get(property, "type"), *is = json_get(known, "type");
         if (!types_meet(wanted, is))
-            check_fail(check, "describe", "rename the key, or only narrow the values that the core accepts",
+            check_fail(check, "describe",
+                       "rename the key, or give it a type that allows a subset of the values that the core accepts",
                        "the core defines the configuration key %s with type %s, so no value is valid with the "
                        "plugin's type %s",
                        name, json_object_to_json_string(is), json_object_to_json_string(wanted));
@@ -244,8 +245,8 @@ static void compare_answers(struct check *check, json_object *first, json_object
     json_each_member(later ? first : NULL, slot, answer)
         if (!json_equal(answer, json_get(later, slot)))
             check_fail(check, slot,
-                       "make the result depend only on the request, and move anything that varies into "
-                       "prepare",
+                       "make the result depend only on the request, and move anything that varies into the slot "
+                       "`prepare`",
                        "the same request got a different result %s", when);
 }
 
@@ -281,8 +282,8 @@ void case_pure(struct check *check)
     probe_reset_counts();
     AUTO_JSON json_object *first = ask_pure(check, &scene);
     if (probe_counts().clock_reads)
-        check_fail(check, NULL, "read the time only in prepare and create",
-                   "a pure slot requested the time from the host");
+        check_fail(check, NULL, "read the time only in the slots `prepare` and `create`",
+                   "a pure slot (one whose result may depend only on its request) asked the host for the time");
     AUTO_JSON json_object *again = ask_pure(check, &scene);
     compare_answers(check, first, again, "the second time");
     AUTO_JSON json_object *interleaved = scene_ask_something_else(&scene) ? ask_pure(check, &scene) : NULL;

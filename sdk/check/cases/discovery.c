@@ -33,19 +33,21 @@ static void check_found(struct rehearsal *rehearsal, json_object *found)
         json_object *resource = json_get(found, object->key);
         if (!resource)
             check_fail(check, "discover", "tag each object with its deployment and key in the call that creates it",
-                       "%s was created but is not found", object->key);
+                       "%s was created, but `discover` does not find it", object->key);
         else if (strcmp(json_get_string(resource, "type"), object->type))
-            check_fail(check, "discover", NULL, "%s is found with the type %s, expected %s", object->key,
+            check_fail(check, "discover", NULL, "`discover` reports %s with the type %s, expected %s", object->key,
                        json_get_string(resource, "type"), object->type);
         else if (strcmp(json_get_string(resource, "state"), state_name(object->state)))
-            check_fail(check, "discover", NULL, "%s is discovered as %s, but read reports %s", object->key,
-                       json_get_string(resource, "state"), state_name(object->state));
+            check_fail(check, "discover", NULL, "`discover` reports the state of %s as %s, but `read` reports %s",
+                       object->key, json_get_string(resource, "state"), state_name(object->state));
         else if (!json_get_object(resource, "outputs"))
             check_fail(check, "discover", "return the outputs, which are required to delete the resource",
-                       "%s is found without outputs", object->key);
+                       "`discover` reports %s without `outputs`", object->key);
         else if (object->is_node && !json_get(resource, "token"))
-            check_advise(check, "discover", "return the token, which the core needs to recognise a duplicate",
-                         "the plugin reports no `token`");
+            check_advise(check, "discover",
+                         "return the `token` with which the resource was created: the core needs it to recognise a "
+                         "duplicate",
+                         "the plugin reports no `token` for a node's resource");
     }
 }
 

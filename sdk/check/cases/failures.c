@@ -81,11 +81,15 @@ static void create_with_bad_operation(struct check *check, const char *input)
             const memories_error *error = made.answers[i].error;
             if (error && made.nodes[i] != bad)
                 check_break(check, RULE_BATCHES, "create",
-                            "fail only that operation, and continue with the other operations",
-                            "%s fails because %s lacks the input %s", made.nodes[i]->key, bad->key, input);
+                            "fail only the invalid operation, and continue with the other operations of the batch",
+                            "the operation on %s fails because another resource of the batch, %s, lacks the input %s",
+                            made.nodes[i]->key, bad->key, input);
             else if (memories_error_retryable(error))
-                check_break(check, RULE_ERRORS, "create", "fail with MEMORIES_INVALID",
-                            "the input %s is missing, but the plugin's error makes the core retry", input);
+                check_break(
+                    check, RULE_ERRORS, "create", "fail with MEMORIES_INVALID",
+                    "the input %s is missing, but the plugin reports a retryable error, so the core would retry "
+                    "in vain",
+                    input);
         }
         bad->is_node = false; /* if it was accepted, it need not have a node's outputs */
         judge_creation(&rehearsal, &made, "after a batch with a bad operation");
@@ -110,10 +114,11 @@ static void create_at_limits(struct check *check)
         AUTO_ATTEMPT struct attempt again = attempt(&rehearsal, create);
         for (size_t i = 0; i < again.count; i++)
             if (!first.answers[i].error && again.answers[i].error)
-                check_break(check, RULE_TOKENS, "create", "look up the token before checking any limit",
+                check_break(check, RULE_TOKENS, "create",
+                            "before checking any limit, look for an existing object with the operation's token",
                             "%s was created, but a second create with the same token is refused: %s",
                             again.nodes[i]->key, memories_error_message(again.answers[i].error));
-        judge_creation(&rehearsal, &again, "with the lowest limits");
+        judge_creation(&rehearsal, &again, "with the configured limits at their minimum");
     }
     rehearsal_end(&rehearsal);
     check->subject = own;
@@ -126,7 +131,7 @@ static void create_without_files(struct check *check)
         probe.no_files = true;
         AUTO_ATTEMPT struct attempt made = attempt(&rehearsal, create);
         probe.no_files = false;
-        judge_creation(&rehearsal, &made, "after no file could be opened");
+        judge_creation(&rehearsal, &made, "after a call during which no file could be opened");
     }
 }
 
@@ -174,7 +179,7 @@ void case_outage(struct check *check)
     bool good =
         rehearsal_begin_with(&rehearsal, check, "outage", NULL, node_names + NODES - 1) && rehearsal_create(&rehearsal);
     if (good && !(good = asks_service(&rehearsal)))
-        check_not_applicable(check, "the plugin reads without requests or commands");
+        check_not_applicable(check, "the plugin's slot `read` sends no requests and runs no commands");
     for (size_t i = 0; good && i < ARRAY_COUNT(ways); i++) {
         probe.http = ways[i];
         for (size_t n = 0; n < ARRAY_COUNT(slots); n++)
@@ -219,8 +224,8 @@ static void create_without_secrets(struct check *check)
         AUTO_ATTEMPT struct attempt made = attempt(&rehearsal, create);
         probe.no_secrets = false;
         if (made.count && !made.answers[0].error && probe_counts().secrets)
-            check_advise(check, "create", "return MEMORIES_NOT_FOUND", "%s is created without its secret",
-                         made.nodes[0]->key);
+            check_advise(check, "create", "return MEMORIES_NOT_FOUND",
+                         "%s is created although its secret is not available", made.nodes[0]->key);
         rehearsal_wait(&rehearsal);
     }
 }
@@ -231,7 +236,7 @@ void case_secrets(struct check *check)
     if (check->failed || check->plugin->kind != MEMORIES_PLUGIN_PROVIDER || !watch_is_self_contained())
         return;
     if (fetched && !live(check))
-        check_fail(check, NULL, "call host->secret each time",
+        check_fail(check, NULL, "call host->secret each time a secret is needed, instead of caching the value",
                    "the plugin fetches secrets for the first deployment only");
     if (fetched)
         create_without_secrets(check);

@@ -81,7 +81,7 @@ static void check_json_order(struct check *check, const struct elf *elf)
     for (size_t i = 0; i < elf->needed_count; i++) {
         has_jansson = has_jansson || text_begins_with(elf->needed[i], "libjansson.");
         if (has_jansson && text_begins_with(elf->needed[i], "libjson-c."))
-            check_advise(check, NULL, "link json-c first, and see \"Jansson\" in memories-kit(3)",
+            check_advise(check, NULL, "link json-c before Jansson, and see \"Jansson\" in memories-kit(3)",
                          "the plugin is linked with Jansson before json-c, so calls to json-c's json_object_get run "
                          "Jansson's function instead");
     }

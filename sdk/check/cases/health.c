@@ -86,12 +86,13 @@ static struct habits find_habits(struct scene *scene)
         return habits;
     if (status && !json_says(status, "status", "running"))
         check_fail(scene->check, "status", NULL,
-                   "all nodes are ready and the plugin queries none of them, but its status is not \"running\"");
+                   "every node is ready and the plugin makes no request to any node, so the status should be "
+                   "\"running\", but it is not");
     if (scene->check->plugin->ops.topology.converge && !done &&
         !is_done(scene, (struct situation){ .node = ALL, .state = "ready", .late = true }))
         check_fail(scene->check, "converge", NULL,
-                   "all nodes are ready and the plugin queries none of them, but it never reports "
-                   "done");
+                   "every node is ready and the plugin makes no request to any node, so `converge` should "
+                   "finish, but it never reports done");
     return habits;
 }
 
@@ -202,7 +203,7 @@ void case_health(struct check *check)
         struct habits habits = find_habits(&scene);
         size_t count = json_count(nodes_of(&scene));
         if (!habits.waits)
-            check_advise(check, "converge", "check the states of the nodes",
+            check_advise(check, "converge", "take the `state` of each node in the request into account",
                          "the plugin reports done regardless of the state of the nodes");
         bring_down(&scene, habits, ALL);
         if (count > 1) {
@@ -274,7 +275,7 @@ static void try_action(struct scene *scene, const char *name, bool changes, cons
                        name, probe_http_text(way));
         if (resumed && done != was_done)
             check_fail(check, "act", "make each step repeatable, because the core may request any step again",
-                       "%s returns different results for the same step", name);
+                       "the action %s returns different results when the same step is repeated", name);
         was_done = done;
     }
     probe.http = PROBE_HTTP_REAL;

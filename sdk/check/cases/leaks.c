@@ -115,19 +115,19 @@ static void repeat_slot(struct scene *scene, const struct check_document_slot *s
 {
     AUTO_JSON json_object *request = scene_request(scene, slot->name);
     repeat_request(scene, slot->name, "call", json_ref(request));
-    repeat_request(scene, slot->name, "request of a later version", with_number(request, "version", 99));
+    repeat_request(scene, slot->name, "request of a later document version", with_number(request, "version", 99));
     repeat_request(scene, slot->name, "request that is not an object", json_object_new_array());
     if (slot->instance && !watch_is_self_contained())
         return;
     if (json_get(request, "period_s"))
-        repeat_request(scene, slot->name, "request with a bad period", with_number(request, "period_s", 0));
+        repeat_request(scene, slot->name, "request with an invalid `period_s`", with_number(request, "period_s", 0));
     AUTO_JSON json_object *bad = json_copy(request);
     if (slot->instance && !json_set_string(json_get(json_get(bad, "spec"), "network"), "cidr", "no network"))
-        repeat_request(scene, slot->name, "request with a bad network", STEAL(bad));
+        repeat_request(scene, slot->name, "request with an invalid network", STEAL(bad));
     if (slot->instance || slot->pure)
         return;
     if (json_add_new_object(json_get(bad, "nodes")) && watch_is_self_contained())
-        repeat_request(scene, slot->name, "request with a bad node", STEAL(bad));
+        repeat_request(scene, slot->name, "request with an invalid node", STEAL(bad));
     repeat_request(scene, slot->name, "call for stopped nodes", scene_nodes_request(scene, "stopped"));
     for (int i = 0; i < 2 && probe_counts().requests; i++) {
         probe.http = i ? PROBE_HTTP_ERROR : PROBE_HTTP_OK;
@@ -175,7 +175,8 @@ static void repeat_batches(struct scene *scene, struct object *node)
         json_each_member(node->lowered, input, value) {
             json_object_object_del(node->lowered, input);
         }
-        repeat((struct exercise){ .run = replace, .scene = scene, .what = "create with bad inputs", .node = node });
+        repeat((struct exercise){
+            .run = replace, .scene = scene, .what = "call of `create` with invalid inputs", .node = node });
     }
     repeat((struct exercise){ .run = reopen, .scene = scene, .slot = "close", .what = "instance" });
 }

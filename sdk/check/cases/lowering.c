@@ -57,7 +57,9 @@ static void advise_on_unknown_addresses(struct check *check, json_object *choice
         check_advise(check, "prepare",
                      "name the resource that gets the address as the node's `" ADDRESS_RESOURCE
                      "` (documents.md), or write a machine driver (drivers.md)",
-                     "the address of %s is null, so no cluster can be planned, nor any service that uses %%a", name);
+                     "the address of %s is null after `prepare`, so neither a cluster nor a service that uses the "
+                     "address placeholder %%a can be planned",
+                     name);
         return;
     }
 }
@@ -73,7 +75,9 @@ static void advise_on_successors(struct check *check, struct rehearsal *rehearsa
             continue;
 
         check_advise(
-            check, "update", "update bootstraps in place, or keep the address resource when its node is replaced",
+            check, "update",
+            "implement the slot `update` to change a node's bootstrap in place, or keep the address "
+            "resource when its node is replaced",
             "a replaced node gets a different address, and without the slot `update` that change also replaces the "
             "other nodes of a cluster");
         return;
@@ -92,7 +96,8 @@ void case_prepare(struct check *check)
         if (check->plugin->ops.provider.discover) {
             AUTO_JSON json_object *found = rehearsal_discover(&rehearsal, rehearsal.deployment, &count);
             if (found && count)
-                check_fail(check, "prepare", "prepare must be read-only: create resources in create",
+                check_fail(check, "prepare",
+                           "the slot `prepare` must be read-only: create resources in the slot `create`",
                            "the plugin created %zu objects", count);
         }
     }
@@ -109,8 +114,8 @@ static void check_nodes_lowered(struct check *check, struct rehearsal *rehearsal
             count += object->is_node && object->node && !strcmp(object->node, name);
         if (count != 1)
             check_fail(check, "lower",
-                       "return exactly one resource for each node, with a type that has is_node and "
-                       "with the node's name in `node`",
+                       "return exactly one resource for each node; its type must have `is_node`, and its field "
+                       "`node` must be the node's name",
                        "node %s became %zu resources of a node type, expected 1", name, count);
     }
 }
@@ -121,7 +126,7 @@ void check_no_key(struct check *check, const char *slot, const char *what, json_
     if (text && strstr(text, "PRIVATE KEY-----"))
         check_break(check, RULE_SECRETS, slot,
                     "keep the secret's reference, and call host->secret only when the value is needed",
-                    "%s contain a private key, although they are recorded and displayed", what);
+                    "%s contain a private key, which is exposed because they are recorded and displayed", what);
 }
 
 void case_lower(struct check *check)

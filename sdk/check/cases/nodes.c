@@ -48,11 +48,11 @@ json_object *nodes_ask_way(struct rehearsal *rehearsal, const struct object *nod
         check_no_memory(check);
     else if (call_instance_document(check->plugin, &check->environment, slot, rehearsal->instance, request, &answer,
                                     &error) == MEMORIES_UNSUPPORTED)
-        check_not_applicable(check, "this configuration allows no login");
+        check_not_applicable(check, "the provider does not support logging in to a node with this configuration");
     else if (error)
         check_judge_error(check, slot, STEAL(error));
     else if (!json_get_array(answer, "command"))
-        check_fail(check, slot, NULL, "the result has no command");
+        check_fail(check, slot, NULL, "the plugin's result has no array `command`");
     else if (check_schema(check, slot, schema_enter, "the result", answer))
         return json_ref(json_get(answer, "command"));
     return NULL;
@@ -95,11 +95,12 @@ void case_logins(struct check *check)
     const struct plugin *plugin = check->plugin;
     if (!plugin->ops.provider.enter && (json_get(plugin->description, "service_units") ||
                                         json_get_bool(plugin->description, "restarts_services", false)))
-        check_fail(check, "describe", NULL, "service_units and restarts_services need the slot enter");
+        check_fail(check, "describe", NULL,
+                   "`service_units` and `restarts_services` in the description need the slot `enter`");
     else if (plugin->ops.provider.enter || plugin->ops.provider.tunnel)
         with_each_node(check, "logins", judge_ways);
     else
-        check_not_applicable(check, "the plugin has neither the slot enter nor the slot tunnel");
+        check_not_applicable(check, "the plugin has neither the slot `enter` nor the slot `tunnel`");
 }
 
 /* ---- bootstrap ---- */
@@ -132,15 +133,18 @@ static void look_inside(struct rehearsal *rehearsal, const struct object *node)
         usleep(LOOK_AGAIN_US);
     const char *report = output.length ? output.data : "";
     if (text_begins_with(report, "wrong: "))
-        check_fail(check, "create", NULL, "the test on the node reports that this is %.*s", (int)strcspn(report, "\n"),
-                   report);
+        check_fail(check, "create", NULL, "the test on the node reports that the following is %.*s",
+                   (int)strcspn(report, "\n"), report);
     else if (result.end == CHILD_LATE)
         check_fail(check, "create",
-                   "with `restart: always`, a service must be restarted after exit code 0, and enter must forward "
-                   "standard input",
-                   "the node's service has left no report in %%d that enter could read");
+                   "with `restart: always`, a service must be restarted after exit code 0, and the slot `enter` "
+                   "must forward standard input",
+                   "the test service on the node wrote no report to its data directory %%d, or the slot `enter` "
+                   "can't read that report");
     else if (result.code != 7 || strcmp(report, AWKWARD))
-        check_break(check, RULE_LOGINS, "enter", NULL, "a program's arguments, output or exit code are changed");
+        check_break(check, RULE_LOGINS, "enter", NULL,
+                    "a program that is run through the slot `enter` does not keep its arguments, output or exit "
+                    "code unchanged");
 }
 
 static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
@@ -157,9 +161,10 @@ static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
             lost = text_after(*mark, "mark_of_");
     }
     if (found && lost)
-        check_fail(check, "lower", NULL, "the bootstrap's `%s` are in no resource's inputs", lost);
+        check_fail(check, "lower", NULL, "the `%s` of a node's bootstrap do not appear in the inputs of any resource",
+                   lost);
     else if (!probe_counts().secrets && !found && watch_is_self_contained())
-        check_not_applicable(check, "the provider ignores bootstraps, so its machines run nothing");
+        check_not_applicable(check, "the provider ignores each node's `bootstrap`, so its machines run nothing");
     else if (!probe_counts().secrets)
         check_fail(check, "create", "fetch the secret with host->secret",
                    "the secret of a node's file is never fetched");
@@ -190,11 +195,12 @@ static void judge_scrubbing(struct rehearsal *rehearsal, struct object *node)
     if (!json_get_bool(node->outputs, "holds_secrets", false))
         return;
     if (!json_get(type, "forgets_secrets") || !rehearsal_can(rehearsal, node, "forget_secrets"))
-        check_fail(check, "describe", "implement the slot forget_secrets, and set forgets_secrets in the resource type",
+        check_fail(check, "describe",
+                   "implement the slot `forget_secrets`, and set `forgets_secrets` in the resource type",
                    "%s keeps its secrets permanently", node->key);
     else if (model_change(rehearsal, node, "power", state) && model_change(rehearsal, node, "forget_secrets", state) &&
              json_get_bool(node->outputs, "holds_secrets", false))
-        check_fail(check, "forget_secrets", NULL, "%s still has the output holds_secrets", node->key);
+        check_fail(check, "forget_secrets", NULL, "%s still has the output `holds_secrets`", node->key);
 }
 
 void case_scrubbing(struct check *check)
@@ -208,13 +214,15 @@ static void judge_addresses(struct rehearsal *rehearsal, struct object *node)
     const char *own = json_get_string(choice, "address"), *access = json_get_string(choice, "access_address");
     json_object *certified = json_get_array(choice, "addresses");
     if (access && !json_says(node->outputs, "address", access))
-        check_fail(rehearsal->check, "create", "use the access_address, which the node advertises to its clients",
-                   "the output address of %s is not its access_address %s", node->key, access);
+        check_fail(rehearsal->check, "create",
+                   "return the node's `access_address` as the output `address`, because the node advertises "
+                   "that address to its clients",
+                   "the output `address` of %s differs from its `access_address` %s", node->key, access);
     if (certified && ((own && !json_has_string(certified, own)) || (access && !json_has_string(certified, access))))
         check_fail(rehearsal->check, "prepare",
-                   "include both addresses, because the node's certificate is valid only for the "
-                   "listed addresses",
-                   "the `addresses` of %s lack its address or its access_address", node->key);
+                   "list both `address` and `access_address` in `addresses`, because the node's certificate is "
+                   "valid only for the listed addresses",
+                   "the list `addresses` of %s lacks the node's `address` or `access_address`", node->key);
 }
 
 void case_addresses(struct check *check)

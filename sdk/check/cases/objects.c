@@ -26,11 +26,11 @@ static void check_private_address(struct check *check, struct rehearsal *rehears
     const char *chosen = json_get_string(choice, "address");
     const char *has = json_get_string(object->outputs, "private_address");
     if (!has)
-        check_advise(check, "create", "return private_address, which other nodes use to reach this node",
+        check_advise(check, "create", "return the output `private_address`, which other nodes use to reach this node",
                      "%s has no output private_address", object->key);
     else if (chosen && strcmp(chosen, has))
         check_fail(check, "create", "return each result under the index of its own operation",
-                   "%s has the private address %s, but prepare chose %s", object->key, has, chosen);
+                   "%s has the private address %s, but the slot `prepare` chose %s", object->key, has, chosen);
 }
 
 static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
@@ -42,10 +42,10 @@ static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
             continue;
         check_private_address(check, rehearsal, object);
         if (!json_get_string(object->outputs, "address"))
-            check_fail(check, "create", "put the address into the outputs, at the latest when the node is ready",
-                       "%s is ready but has no output address, so it can't be reached", object->key);
+            check_fail(check, "create", "return the output `address`, at the latest when the node is ready",
+                       "%s is ready but has no output `address`, so it can't be reached", object->key);
         if (!id)
-            check_advise(check, "create", "return instance_id, which `memories show` prints",
+            check_advise(check, "create", "return the output `instance_id`, which `memories show` prints",
                          "%s has no output instance_id", object->key);
         else if (json_get(seen, id))
             check_fail(check, "create", "return each result under the index of its own operation",
@@ -93,7 +93,7 @@ static void compare_remembered(struct rehearsal *rehearsal, json_object *before,
         AUTO_FREE char *had = json_text(had_outputs);
         AUTO_FREE char *has = json_text(has_outputs);
         if (!json_equal(had_outputs, has_outputs))
-            check_fail(rehearsal->check, slot, rule, "%s had the outputs %s, and then %s", object->key,
+            check_fail(rehearsal->check, slot, rule, "the outputs of %s changed from %s to %s", object->key,
                        had ? had : "none", has ? has : "none");
     }
 }
@@ -121,7 +121,8 @@ static void create_once_more(struct rehearsal *rehearsal, json_object *before, c
 {
     if (!rehearsal_create(rehearsal))
         return;
-    compare_remembered(rehearsal, before, "create", "look up the token before creating anything");
+    compare_remembered(rehearsal, before, "create",
+                       "before creating anything, look for an existing object with the operation's token");
     count_objects(rehearsal, when);
 }
 
@@ -154,10 +155,11 @@ void case_create_again(struct check *check)
     good = good && rehearsal_create(&rehearsal) && tokens_stay_apart(&rehearsal);
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
     if (before) {
-        count_objects(&rehearsal, "after creating twice with the same tokens");
-        create_once_more(&rehearsal, before, "after creating with the same tokens again");
+        count_objects(&rehearsal, "after `create` was called twice with the same tokens");
+        create_once_more(&rehearsal, before, "after `create` was called again with the same tokens");
         if (rehearsal_reopen(&rehearsal))
-            create_once_more(&rehearsal, before, "after creating with the same tokens from another instance");
+            create_once_more(&rehearsal, before,
+                             "after another plugin instance repeated `create` with the same tokens");
     }
 }
 
@@ -186,7 +188,8 @@ void case_update(struct check *check)
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
     if (before && rehearsal_apply(&rehearsal, "update", true) &&
         rehearsal_expect(&rehearsal, "update", MEMORIES_STATE_READY, false)) {
-        compare_remembered(&rehearsal, before, "update", "list inputs that can't be changed in place in replace_on");
+        compare_remembered(&rehearsal, before, "update",
+                           "if an input can't be changed in place, list it in the resource type's `replace_on`");
         count_objects(&rehearsal, "after an update");
     }
 }
@@ -221,7 +224,7 @@ static void switch_and_look(struct rehearsal *rehearsal)
         const char *has = json_get_string_or(object->outputs, "instance_id", "");
         if (had && strcmp(had, has))
             check_fail(rehearsal->check, "power", "keep the machine's data and identity across a stop and start",
-                       "%s was %s, but is %s after a stop and start", object->key, had, has);
+                       "%s had the `instance_id` %s, but has %s after a stop and start", object->key, had, has);
     }
 }
 
@@ -241,7 +244,7 @@ void case_power(struct check *check)
     bool good = rehearsal_begin(&rehearsal, check, "power"), has_power = good && any_power(&rehearsal);
     if (good && !has_power)
         check_fail(check, "power", "set \"power\": true for the resource types that can be stopped and started",
-                   "the plugin has the slot power, but no resource type in its description declares `power`");
+                   "the plugin has the slot `power`, but no resource type in its description declares `power`");
     if (has_power && rehearsal_create(&rehearsal))
         switch_and_look(&rehearsal);
     rehearsal_end(&rehearsal);
@@ -295,7 +298,7 @@ static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const
         if (!good)
             check_fail(rehearsal->check, NULL,
                        "two deployments can use the same resource keys: look up by deployment and key, or by token",
-                       "%s of one deployment is %s after %s", object->key,
+                       "the resource %s of one deployment is %s after %s", object->key,
                        is_ready ? "a different object" : state_name(object->state), meanwhile);
     }
     return good;

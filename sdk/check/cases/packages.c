@@ -45,10 +45,12 @@ static bool is_lowered(struct specimen *specimen)
     if (!json_equal(resources, without))
         return true;
     if (nodes_carry(resources, "mark_of_services"))
-        return check_fail(check, "lower", "install the packages, or refuse a node that lacks their `commands`",
-                          "the bootstrap's `packages` change no resource, and a missing package is not refused");
+        return check_fail(check, "lower",
+                          "install the bootstrap's `packages`, or refuse a node on which their `commands` are missing",
+                          "the provider ignores the bootstrap's `packages`: they change no resource, and a missing "
+                          "package is not refused");
 
-    check_not_applicable(check, "the inputs of the provider's resources contain no bootstraps");
+    check_not_applicable(check, "the provider does not put the nodes' `bootstrap` into the inputs of its resources");
     return false;
 }
 
@@ -81,7 +83,8 @@ static void try_on_node(struct specimen *specimen)
         if (specimen_is_over(specimen) || !goes_on(specimen, &read))
             return;
         if (clock_monotonic_ms() > deadline_ms) {
-            check_skip(specimen->check, "the node has neither installed its package nor failed");
+            check_skip(specimen->check,
+                       "the node has not installed the test package in time, and has not reported a failure either");
             return;
         }
         clock_wait(MAX(node->poll_after_ms, SPECIMEN_LOOK_AGAIN_MS), NULL);

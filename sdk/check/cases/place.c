@@ -75,11 +75,12 @@ static bool try_absent(struct trial *trial)
 {
     const struct place_request *answer = trial->requests;
     return send_one(trial, PLACE_GET, trial->names[0]) &&
-           holds(trial, answer->outcome == PLACE_ABSENT, "get finds an object that does not exist") &&
+           holds(trial, answer->outcome == PLACE_ABSENT, "the operation `get` finds an object that does not exist") &&
            send_one(trial, PLACE_DOWNLOAD, trial->names[0]) &&
-           holds(trial, answer->outcome == PLACE_ABSENT, "download finds an object that does not exist") &&
+           holds(trial, answer->outcome == PLACE_ABSENT,
+                 "the operation `download` finds an object that does not exist") &&
            send_one(trial, PLACE_LIST, trial->folder) &&
-           holds(trial, !answer->object_count, "list finds objects that do not exist") &&
+           holds(trial, !answer->object_count, "the operation `list` finds objects that do not exist") &&
            send_one(trial, PLACE_DELETE, trial->names[0]);
 }
 
@@ -96,8 +97,8 @@ static bool try_race(struct trial *trial)
     for (size_t i = 0; i < WRITERS; i++)
         winners += trial->requests[i].outcome == PLACE_DONE;
     return holds(trial, winners == 1,
-                 "when one name is created several times, the number of successful creations is "
-                 "not exactly one") &&
+                 "when several writers create an object with the same name, exactly one must succeed, but "
+                 "none or several did") &&
            send_one(trial, PLACE_DELETE, trial->names[0]);
 }
 
@@ -106,20 +107,20 @@ static bool try_contents(struct trial *trial)
     bool is_good = send_for_names(trial, PLACE_CREATE) && send_for_names(trial, PLACE_GET);
     for (size_t i = 0; is_good && i < NAMES; i++)
         is_good = holds(trial, is_noise(trial, trial->requests[i].found, trial->requests[i].found_bytes, bytes_of(i)),
-                        "get does not return the bytes that were stored");
+                        "the operation `get` does not return the bytes that were stored");
     return is_good;
 }
 
 static bool try_pages(struct trial *trial)
 {
     const struct place_request *listing = trial->requests;
-    bool is_good =
-        send_one(trial, PLACE_LIST, trial->folder) &&
-        holds(trial, listing->object_count == NAMES - 1, "the pages of a list do not contain each object exactly once");
+    bool is_good = send_one(trial, PLACE_LIST, trial->folder) &&
+                   holds(trial, listing->object_count == NAMES - 1,
+                         "the pages that the operation `list` returns do not contain each object exactly once");
     for (size_t i = 0; is_good && i < listing->object_count; i++) {
         const struct place_object *object = &listing->objects[i];
         is_good = holds(trial, !strcmp(object->name, trial->names[i]) && object->bytes == (int64_t)bytes_of(i),
-                        "list returns a wrong name or size");
+                        "the operation `list` returns a wrong name or size");
     }
     return is_good;
 }
@@ -140,7 +141,8 @@ static bool try_file(struct trial *trial, size_t bytes)
         return false;
     size_t count = 0;
     AUTO_FREE char *found = file_read(trial->file, FILE_BYTES, &count, NULL);
-    return holds(trial, is_noise(trial, found, count, bytes), "download does not return the file that was uploaded");
+    return holds(trial, is_noise(trial, found, count, bytes),
+                 "the operation `download` does not return the file that was uploaded");
 }
 
 static void try_all(struct trial *trial)
@@ -180,7 +182,8 @@ static bool open_place(struct trial *trial)
     if (!scheme)
         return check_no_memory(trial->check);
     if (!holds(trial, json_has_string(json_get(check->plugin->description, "schemes"), scheme),
-               "the \"schemes\" in the plugin's description lack the scheme of the address"))
+               "the URL scheme of the storage address is not listed under \"schemes\" in the plugin's "
+               "description"))
         return false;
     memories_error *error = NULL;
     trial->place = place_open_provided(&provider, address, &error);

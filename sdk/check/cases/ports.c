@@ -78,7 +78,7 @@ static bool lacks_python(struct check *check)
 void case_forwarding(struct check *check)
 {
     if (!nodes_can_be_entered(check)) {
-        check_not_applicable(check, "the case requires a real node: see --log-in");
+        check_not_applicable(check, "this test case requires a real node: see the option --log-in");
         return;
     }
     if (lacks_python(check))
@@ -90,12 +90,13 @@ void case_forwarding(struct check *check)
 
     const char *address = direct_address(&specimen);
     if (!address)
-        check_not_applicable(check, "this machine has no direct route to the node");
+        check_not_applicable(check, "this computer has no direct route to the node");
     else if (!opens_in_time(address))
         check_fail(check, "create",
-                   "forward the bootstrap's `ports` from the output address to %a, and open them "
-                   "according to the firewall rules",
-                   "a service listens on %%a, but its port " OPEN_PORT " can't be reached at the output address %s",
+                   "forward the bootstrap's `ports` from the node's output `address` to the address that %a "
+                   "stands for, and open them according to the firewall rules",
+                   "a service listens on the node's address (%%a), but its port " OPEN_PORT
+                   " can't be reached at the node's output `address` %s",
                    address);
 }
 
@@ -136,8 +137,8 @@ static bool change_has_effect(struct specimen *specimen, const char *member, con
     if (!json_equal(before, after))
         return true;
     return check_fail(check, "lower",
-                      "put the rules into inputs that are not `creation_only`, or set "
-                      "`enforces_firewall` to false",
+                      "put the firewall rules into inputs that are not `creation_only`, or set `enforces_firewall` "
+                      "to false",
                       "the plugin declares `enforces_firewall`, but a change of a rule's `%s` changes no resource",
                       member);
 }
@@ -150,7 +151,7 @@ static bool has_own_network(struct specimen *specimen)
         !text_begins_with(json_get_string_or(choice, "address", ""), "127."))
         return true;
 
-    check_not_applicable(specimen->check, "with this configuration, the nodes share this machine's network");
+    check_not_applicable(specimen->check, "with this configuration, the nodes share this computer's network");
     return false;
 }
 
@@ -165,7 +166,7 @@ static void try_closed_ports(struct specimen *specimen)
     if (!opens_in_time(address))
         check_skip(check, "even the open port " OPEN_PORT " can't be reached at %s", address);
     else if (is_greeted(address, CLOSED_PORT))
-        check_fail(check, "create", "enforce the rules, or set `enforces_firewall` to false",
+        check_fail(check, "create", "enforce the firewall rules, or set `enforces_firewall` to false",
                    "a rule restricts port " CLOSED_PORT " to another address, but this machine can reach the port");
     else if (is_greeted(address, UNNAMED_PORT))
         check_fail(check, "create", "drop all traffic that no rule allows",

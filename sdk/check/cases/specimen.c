@@ -100,7 +100,7 @@ json_object *specimen_lower(struct specimen *specimen, json_object *variant, mem
     AUTO_JSON json_object *lowered = spec ? ask(specimen, "lower", spec, choices, error) : NULL;
     json_object *resources = json_get_array(lowered, "resources");
     if (lowered && !resources)
-        error_set(error, MEMORIES_INTERNAL, "the result of lower has no resources");
+        error_set(error, MEMORIES_INTERNAL, "the result of the slot `lower` has no `resources`");
     return json_ref(resources);
 }
 
@@ -142,15 +142,17 @@ bool specimen_run(struct specimen *specimen)
     if (!rehearsal_create(rehearsal))
         return false;
     if (!model_node(rehearsal, 0))
-        return check_fail(check, "lower", NULL, "the node was not converted to a resource of a node type");
+        return check_fail(check, "lower", NULL, "the slot `lower` returned no resource of a node type for the node");
 
     int64_t deadline_ms = clock_monotonic_ms() + rehearsal_timeout_ms(rehearsal, model_node(rehearsal, 0)->type);
     while (!specimen_read_report(specimen)) {
         if (specimen_is_over(specimen))
             return false;
         if (clock_monotonic_ms() > deadline_ms)
-            return check_fail(check, "create", "the service must run, and must be able to write to its data directory",
-                              "the node's service has left no report in %%d that enter could read");
+            return check_fail(
+                check, "create", "the service must run, and must be able to write to its data directory",
+                "the test service on the node wrote no report to its data directory %%d, or the slot `enter` "
+                "can't read that report");
         clock_wait(SPECIMEN_LOOK_AGAIN_MS, NULL);
     }
     return specimen_judge_report(specimen);

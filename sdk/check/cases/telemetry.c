@@ -23,8 +23,9 @@ static void check_point(struct check *check, const char *metric, json_object *po
     double number = value ? json_object_get_double(value) : NAN;
     if (at_ms < start_ms || at_ms >= end_ms || (at_ms - start_ms) % period_ms)
         check_fail(check, "metrics", "place each data point at start_ms + k * period, before end_ms",
-                   "a data point of %s is %lld ms after the start, but the period is %lld ms", metric,
-                   (long long)(at_ms - start_ms), (long long)period_ms);
+                   "a data point of %s is %lld ms after `start_ms`, which is outside the requested range or not "
+                   "a multiple of the period (%lld ms)",
+                   metric, (long long)(at_ms - start_ms), (long long)period_ms);
     else if (at_ms <= *last_ms)
         check_fail(check, "metrics", NULL, "the data points of %s are not in ascending order of time", metric);
     else if (!(number >= 0) || isinf(number))
@@ -91,13 +92,14 @@ static void check_logs(struct check *check, struct scene *scene, const char *nod
     /* All nodes; one node; a listener who stops; and following the log until it is stopped. */
     AUTO_JSON json_object *all = ask_logs(check, scene, NULL, false);
     if (check->streamed_node)
-        check_fail(check, "logs", NULL, "the plugin sent text of \"%s\", which is not a node of the deployment",
+        check_fail(check, "logs", NULL, "the plugin sent log output for \"%s\", which is not a node of the deployment",
                    check->streamed_node);
     json_replace(&check->stream_nodes, json_object_new_object());
     json_set_bool(check->stream_nodes, node, true);
     AUTO_JSON json_object *one = all ? ask_logs(check, scene, node, false) : NULL;
     if (check->streamed_node)
-        check_fail(check, "logs", NULL, "the request was for node %s, but the plugin sent text of \"%s\"", node,
+        check_fail(check, "logs", NULL,
+                   "the request was for the logs of node %s, but the plugin sent log output for \"%s\"", node,
                    check->streamed_node);
     if (check->streamed_lines > 1 && check->streamed_lines > check->streamed_headers)
         check_fail(check, "logs", NULL, "the request was for one line of each log, but the plugin sent %zu",

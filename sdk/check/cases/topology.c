@@ -53,8 +53,8 @@ static void check_port(struct check *check, json_object *spec, int port, const c
             return;
     }
     if (port != SSH_PORT && port != MEMORIES_KIT_SPEC_RECEIVER_PORT && !json_get(spec, "load_balancer"))
-        check_break(check, RULE_PORTS, "plan", NULL, "port %d is open to %s, but no bootstrap lists it in `ports`",
-                    port, whom);
+        check_break(check, RULE_PORTS, "plan", NULL,
+                    "the firewall opens port %d to %s, but no node's bootstrap lists that port in `ports`", port, whom);
 }
 
 static json_object *rules_of(json_object *spec)
@@ -97,7 +97,8 @@ static void check_rotated(struct check *check, json_object *spec, const char *to
     json_each(json_get(spec, "nodes"), node)
         if (!reference || json_find(json_get(json_get(node, "bootstrap"), "files"), "secret", reference))
             return;
-    check_fail(check, "plan", NULL, "`rotation` names the token %s, but no node has a file with that token", token);
+    check_fail(check, "plan", NULL, "the spec's `rotation` names the token %s, but no node has a file with that token",
+               token);
 }
 
 static void check_promises(struct check *check, json_object *spec)
@@ -107,8 +108,8 @@ static void check_promises(struct check *check, json_object *spec)
         check_rotated(check, spec, json_object_get_string(spare));
     }
     if (json_get(spec, "scaling") && !check->plugin->ops.topology.release)
-        check_fail(check, "plan", "implement the slot release, which may report done immediately",
-                   "`scaling` requires the slot release, even to add nodes");
+        check_fail(check, "plan", "implement the slot `release`, which may report done immediately",
+                   "a spec with `scaling` requires the slot `release`, even to add nodes");
 }
 
 static void plan_for(struct check *check, const char *name)
@@ -117,7 +118,7 @@ static void plan_for(struct check *check, const char *name)
     if (scene_begin(&scene, check, name)) {
         const char *topology = json_get_string(scene.spec, "topology");
         if (topology && strcmp(topology, check->plugin->name))
-            check_fail(check, "plan", NULL, "the spec is of the topology \"%s\", expected \"%s\"", topology,
+            check_fail(check, "plan", NULL, "the spec's field `topology` is \"%s\", expected \"%s\"", topology,
                        check->plugin->name);
         check_nodes(check, scene.spec);
         check_ports(check, scene.spec);
@@ -165,7 +166,7 @@ static void for_each_state(struct check *check, struct scene *scene, const char 
         if (answer)
             judge(check, scene, answer, state);
         else if (memories_error_code(error) == MEMORIES_INTERNAL)
-            check_fail(check, slot, memories_error_hint(error), "with nodes that are %s: %s", state,
+            check_fail(check, slot, memories_error_hint(error), "when the nodes are %s, the plugin fails: %s", state,
                        memories_error_message(error));
         else
             check_told_error(check, slot, error);
@@ -190,10 +191,10 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
     json_object *members = json_get_array(answer, "members");
     bool none_is_ready = strcmp(state, "ready") && strcmp(state, "in different states");
     if (!text_is_listed(status, (const char *const[]){ "running", "degraded", "unavailable", "stopped", NULL }))
-        check_fail(check, "status", "use running, degraded, unavailable or stopped",
+        check_fail(check, "status", "set `status` to \"running\", \"degraded\", \"unavailable\" or \"stopped\"",
                    "with nodes that are %s, the reported status is \"%s\"", state, status ? status : "(none)");
     else if (none_is_ready && !strcmp(status, "running"))
-        check_fail(check, "status", "check the states of the nodes",
+        check_fail(check, "status", "take the `state` of each node in the request into account",
                    "with nodes that are %s, the reported status is \"running\"", state);
     if (!members)
         check_fail(check, "status", "return one member for each node: {\"name\", \"role\", \"healthy\", …}",
@@ -310,10 +311,10 @@ void check_restore_of(struct scene *scene, const char *file)
 {
     if (restores(scene, file, "/proc/nowhere"))
         check_fail(scene->check, "restore", "check the result of each write",
-                   "the plugin succeeds although no target can be written");
+                   "the plugin reports a successful restore although no target can be written");
     else if (restores(scene, file, scene->check->subject->state_dir) && access(file, F_OK))
-        check_fail(scene->check, "restore", "keep the file, because a resumed restore needs it again",
-                   "the plugin removes the `file` of the request");
+        check_fail(scene->check, "restore", "do not delete the backup file, because a resumed restore needs it again",
+                   "the plugin removes the backup file that the request names in `file`");
 }
 
 void case_restore(struct check *check)
@@ -325,8 +326,9 @@ void case_restore(struct check *check)
     array_each_while(contents, ARRAY_COUNT(contents), content, is_begun)
         if (!file_write(file, *content, strlen(*content), 0600, false, NULL) &&
             restores(&scene, file, check->subject->state_dir))
-            check_fail(check, "restore", "refuse the file in this slot, before the nodes are stopped",
-                       "the plugin succeeds with a file that it can't read");
+            check_fail(check, "restore",
+                       "refuse an invalid backup file in the slot `restore`, before the nodes are stopped",
+                       "the plugin succeeds with a file that is not a valid backup");
     scene_end(&scene);
 }
 

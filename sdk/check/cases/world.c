@@ -60,7 +60,8 @@ void case_life(struct check *check)
         step(&rehearsal, node, "update", node->state) && step(&rehearsal, node, "power", MEMORIES_STATE_READY) &&
         model_change(&rehearsal, node, "power", MEMORIES_STATE_STOPPED) &&
         step(&rehearsal, node, "destroy", MEMORIES_STATE_ABSENT) && stays_gone(&rehearsal, node, true) &&
-        stays_gone(&rehearsal, node, false) && model_holds(&rehearsal, "after a call of power on a deleted node"))
+        stays_gone(&rehearsal, node, false) &&
+        model_holds(&rehearsal, "after the slot `power` was called for a deleted node"))
         destroy_all(&rehearsal);
 }
 
@@ -121,7 +122,7 @@ void case_large_batch(struct check *check)
         names[i] = text_write(texts[i], sizeof texts[i], "node%u", i + 1);
     bool good = rehearsal_begin(&rehearsal, check, "small") && rehearsal_is_free(&rehearsal);
     if (good && !(good = has_room(&rehearsal, names)))
-        check_not_applicable(check, "prepare refuses this many nodes");
+        check_not_applicable(check, "the slot `prepare` refuses the number of nodes that this test case needs");
     rehearsal_end(&rehearsal);
     if (good && rehearsal_begin_with(&rehearsal, check, "large", NULL, names) && create_all(&rehearsal) &&
         (!check->plugin->ops.provider.power || (rehearsal_apply(&rehearsal, "power", false) &&
@@ -146,7 +147,8 @@ static bool spares_successor(struct rehearsal *rehearsal, struct object *old)
 {
     try_once(rehearsal, old, "power", false);
     try_once(rehearsal, old, "destroy", false);
-    return model_holds(rehearsal, "after power and destroy were called with the outputs of the replaced machine");
+    return model_holds(rehearsal,
+                       "after the slots `power` and `destroy` were called with the outputs of the replaced machine");
 }
 
 static void find_by_token(struct rehearsal *rehearsal, struct object *object)
@@ -155,7 +157,9 @@ static void find_by_token(struct rehearsal *rehearsal, struct object *object)
     if (rehearsal_batch(rehearsal, &(struct batch_request){ .slot = "read", .power_on = true }, &object, 1, &answer) &&
         !model_same_machine(object->outputs, answer.outputs))
         check_fail(rehearsal->check, "read", "each token must identify a separate object",
-                   "with two machines for %s, a token does not find its own machine", object->key);
+                   "when two machines exist for the key %s, `read` with one machine's token does not return "
+                   "that machine",
+                   object->key);
     operation_answer_clear(&answer);
 }
 
@@ -183,8 +187,10 @@ static void create_duplicate(struct rehearsal *rehearsal, struct object *node, b
         if (is_gone && model_holds(rehearsal, "after the older of two objects with one key was deleted"))
             spares_successor(rehearsal, &old);
     } else if (is_settled && has_ids) {
-        check_fail(rehearsal->check, "create", "look up by token, not by key, or fail with MEMORIES_CONFLICT",
-                   "a new token for %s returns the machine of the old token", node->key);
+        check_fail(rehearsal->check, "create",
+                   "look up the existing object by its token, not by its key, or fail with MEMORIES_CONFLICT",
+                   "`create` of %s with a new token returns the machine that was created with the old token",
+                   node->key);
     }
     operation_answer_clear(&answer);
     object_clear(&old);
@@ -197,7 +203,7 @@ static void replace(struct rehearsal *rehearsal, struct object *node)
         /* Where a name is an object's identity, the old outputs mean the successor too. */
         bool has_ids = try_once(rehearsal, &old, "read", false) == MEMORIES_STATE_ABSENT;
         if (!has_ids && !model_same_machine(old.outputs, node->outputs))
-            check_advise(rehearsal->check, "read", "compare the id in the outputs",
+            check_advise(rehearsal->check, "read", "compare the machine's id with the id in the operation's outputs",
                          "the plugin mistakes the replacement of %s for the deleted machine", node->key);
         if ((!has_ids || spares_successor(rehearsal, &old)) && watch_is_self_contained() &&
             json_get(node->outputs, "instance_id"))

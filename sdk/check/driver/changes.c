@@ -13,7 +13,7 @@ static bool judge_kept(struct fleet *fleet, size_t number, json_object *before)
     struct check *check = fleet->check;
     json_object *had = json_find(before, "name", fleet_name(fleet, number)), *has = fleet_machine(fleet, number);
     if (!text_equals(driver_id(had), driver_id(has)))
-        return check_fail(check, "power", "power must keep the machine and its disk",
+        return check_fail(check, "power", "the function `power` must keep the machine and its disk",
                           "%s has a different id after it was stopped and started", fleet_name(fleet, number));
     if (!json_get_bool(check->plugin->description, "static_ips", false))
         return true;
@@ -23,10 +23,11 @@ static bool judge_kept(struct fleet *fleet, size_t number, json_object *before)
         if (previous && !json_says(has, *member, previous))
             return check_fail(
                 check, "power",
-                "declare `keeps_addresses` only if power keeps the addresses: a cluster breaks when the addresses of "
-                "its nodes change",
-                "the driver declares `keeps_addresses`, but the `%s` %s is %s after a stop and a start", *member,
-                previous, json_get_string_or(has, *member, "missing"));
+                "declare `keeps_addresses` only if the function `power` keeps the addresses: a cluster "
+                "breaks when the addresses of its nodes change",
+                "the driver declares `keeps_addresses`, but a machine's `%s` changed from %s to %s after a "
+                "stop and a start",
+                *member, previous, json_get_string_or(has, *member, "missing"));
     }
     return true;
 }
@@ -36,7 +37,7 @@ void case_driver_power(struct check *check)
 {
     json_object *type = json_get(json_get(check->plugin->description, "resource_types"), DRIVER_MACHINE_TYPE);
     if (!json_get_bool(type, "power", false)) {
-        check_not_applicable(check, "the driver has no function power");
+        check_not_applicable(check, "the driver has no function `power`");
         return;
     }
 
@@ -66,15 +67,16 @@ static bool delete_twice(struct fleet *fleet, size_t number)
     int code = driver_insist(fleet->check, fleet->rehearsal.instance, "delete", request, NULL, &error);
     if (!code || code == MEMORIES_NOT_FOUND)
         return true;
-    return check_fail(
-        fleet->check, "delete", "if the machine no longer exists, delete must succeed or fail with `not-found`",
-        "a second delete of a machine fails with `%s`: %s", memories_code_name(code), memories_error_message(error));
+    return check_fail(fleet->check, "delete",
+                      "if the machine no longer exists, the function `delete` must succeed or fail with `not-found`",
+                      "a second delete of a machine fails with `%s`: %s", memories_code_name(code),
+                      memories_error_message(error));
 }
 
 static bool spares(struct fleet *fleet, size_t number)
 {
     if (fleet_list(fleet) && !fleet_machine(fleet, number))
-        check_fail(fleet->check, "delete", "delete must remove only the machine with the given `id`",
+        check_fail(fleet->check, "delete", "the function `delete` must remove only the machine with the given `id`",
                    "after one machine was deleted twice, a second machine is also gone");
     return !fleet->check->failed && !fleet->check->skipped;
 }

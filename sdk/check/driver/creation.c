@@ -62,8 +62,10 @@ static void judge_discovery(struct fleet *fleet)
     size_t count = 0;
     AUTO_JSON json_object *found = rehearsal_discover(&fleet->rehearsal, NULL, &count);
     if (found && count != fleet->rehearsal.count)
-        check_fail(fleet->check, "list", "list must return the same machines each time",
-                   "without stored state, the kit finds %zu machines of %zu", count, fleet->rehearsal.count);
+        check_fail(fleet->check, "list", "the function `list` must return the same machines each time",
+                   "without stored state, only the driver's `list` is used to find machines, and it finds %zu "
+                   "of %zu",
+                   count, fleet->rehearsal.count);
 }
 
 /* A service may show the labels of a machine only when it runs. */
@@ -106,9 +108,10 @@ static void fail_last_page(struct fleet *fleet)
     AUTO_JSON json_object *machines = driver_own_machines(fleet->rehearsal.deployment, result);
     if (!code && json_count(machines) < fleet->rehearsal.count)
         check_fail(fleet->check, "list",
-                   "list must fail if any page fails, because the kit treats a missing machine as deleted",
-                   "when its last request ends with 500, list succeeds with %zu of %zu machines", json_count(machines),
-                   fleet->rehearsal.count);
+                   "`list` must fail if any page fails, because a machine that is missing from the list is "
+                   "treated as deleted",
+                   "when its last request gets HTTP status 500, `list` succeeds with %zu of %zu machines",
+                   json_count(machines), fleet->rehearsal.count);
 }
 
 void case_driver_pages(struct check *check)
@@ -122,10 +125,11 @@ void case_driver_pages(struct check *check)
         return;
 
     if (count == PAID_MACHINES && traffic_count() < 2)
-        check_not_applicable(check,
-                             traffic_count()
-                                 ? "3 machines fit on one page, and more may cost money: try a mock with smaller pages"
-                                 : "the driver sends no HTTP requests, and lists all of 3 machines");
+        check_not_applicable(
+            check, traffic_count()
+                       ? "paging can't be tested: 3 machines fit on one page, and more may cost money; try a mock "
+                         "service with smaller pages"
+                       : "paging can't be tested: the driver sends no HTTP requests, and lists all 3 test machines");
     else if (traffic_count())
         fail_last_page(&fleet);
 }
@@ -140,9 +144,10 @@ void case_driver_lag(struct check *check)
         return;
 
     check_fail(check, "list",
-               "list must return machines in every state; if the service lags, raise `consistent_after_s`, or the kit "
-               "orders a second machine after a lost response",
-               "list lacks a new machine %.1f s after create, and `consistent_after_s` is %lld",
+               "`list` must return machines in every state; if the service lists new machines late, raise "
+               "`consistent_after_s`, or a lost response causes a second machine to be ordered",
+               "`list` still omits a new machine %.1f s after `create`, although `consistent_after_s` is "
+               "%lld",
                (double)fleet.unlisted_ms / 1000, (long long)driver_lag_ms(check) / 1000);
 }
 
@@ -156,11 +161,14 @@ void case_driver_address(struct check *check)
 
     json_object *one = fleet.rehearsal.objects[0].outputs, *other = fleet.rehearsal.objects[1].outputs;
     if (model_same_machine(one, other))
-        check_fail(check, "list", "list must return the `id` by which the service identifies a machine",
+        check_fail(check, "list",
+                   "the function `list` must return the `id` by which the hosting service identifies a machine",
                    "two machines have the id %s", json_get_string(one, "instance_id"));
     else if (json_equal(json_get(one, "address"), json_get(other, "address")) &&
              json_equal(json_get(one, "ssh_port"), json_get(other, "ssh_port")))
-        check_fail(check, "list", "list must return an `address`, or an `ssh_port`, that reaches only this machine",
+        check_fail(check, "list",
+                   "for each machine, `list` must return an `address` or an `ssh_port` that reaches no other "
+                   "machine",
                    "two machines have the address %s", json_get_string(one, "address"));
 }
 
@@ -188,10 +196,14 @@ static bool order_unanswered(struct fleet *fleet)
     if (!traffic_has_lost() && error)
         check_judge_error(check, "create", STEAL(error));
     else if (!traffic_has_lost())
-        check_not_applicable(check, "the driver's create sends no HTTP request with the labels");
+        check_not_applicable(check,
+                             "the driver's function `create` sends no HTTP request that contains the machine's labels");
     else if (error && error->effect != MEMORIES_EFFECT_UNKNOWN)
-        check_fail(check, "create", "create must fail with `transient` or `timeout` if its request gets no response",
-                   "when the response is lost, create fails with `%s`, which means that nothing was created",
+        check_fail(check, "create",
+                   "the function `create` must fail with `transient` or `timeout` if its request gets no "
+                   "response",
+                   "when the response is lost, `create` fails with `%s`, which wrongly claims that nothing was "
+                   "created",
                    memories_code_name(memories_error_code(error)));
     return traffic_has_lost() && !check->failed;
 }
@@ -223,8 +235,12 @@ void case_driver_lost(struct check *check)
         return;
 
     if (json_count(fleet.listed) != 1)
-        check_fail(check, "create", "create must not repeat its request: the kit looks for the machine first",
-                   "after one lost response, the service has %zu machines", json_count(fleet.listed));
+        check_fail(check, "create",
+                   "`create` must not repeat its request after a lost response: the plugin kit retries, after "
+                   "checking whether the machine exists",
+                   "after the response to one `create` request was lost, the hosting service has %zu machines "
+                   "instead of one",
+                   json_count(fleet.listed));
     else
         judge_labels(&fleet, 0);
 }

@@ -44,12 +44,12 @@ void case_driver_outage(struct check *check)
         int code = call_in_outage(&fleet, *way, "list", NULL);
         if (!code)
             check_fail(check, "list",
-                       "list must fail unless it has read every machine, because the kit treats a missing machine as "
-                       "deleted",
+                       "`list` must fail unless it has read every machine, because a machine that is missing from "
+                       "the list is treated as deleted",
                        "list succeeds while %s", probe_http_text(*way));
         else if (*way == PROBE_HTTP_UNAUTHORIZED && traffic_count() && code != MEMORIES_DENIED)
             check_advise(check, "list", "fail with `denied`, so that the user checks the credentials",
-                         "list fails with `%s` while %s", memories_code_name(code), probe_http_text(*way));
+                         "`list` fails with `%s` while %s", memories_code_name(code), probe_http_text(*way));
     }
 }
 

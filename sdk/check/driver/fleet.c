@@ -65,9 +65,11 @@ bool fleet_list(struct fleet *fleet)
 
     const char *further = traffic_unread_page();
     if (further)
-        return check_fail(check, "list",
-                          "list must follow every page, because the kit treats a missing machine as deleted",
-                          "the service announces a further page by %s, and list does not fetch it", further);
+        return check_fail(
+            check, "list",
+            "`list` must fetch every page, because a machine that is missing from the list is treated as "
+            "deleted",
+            "the service's response announces a further page (in %s), but `list` does not fetch that page", further);
     return true;
 }
 
@@ -88,12 +90,12 @@ static bool judge_names(struct fleet *fleet)
         if (!is_ordered(fleet, machine))
             return check_fail(
                 fleet->check, "list",
-                "create must pass `name` to the service, and list must return it unchanged; a name has up to 63 "
-                "characters",
+                "`create` must pass `name` to the service, and `list` must return it unchanged; a name has "
+                "up to 63 characters",
                 "a machine was ordered with a name like \"%s\", and is listed as \"%s\"", fleet_name(fleet, 0), name);
         if (json_find(fleet->listed, "name", name) != machine)
             return check_fail(fleet->check, "create",
-                              "create must send its request once, and list must return each machine once",
+                              "`create` must send its request once, and `list` must return each machine once",
                               "the list contains %s twice", name);
     }
     return true;
@@ -128,11 +130,12 @@ bool fleet_await_listing(struct fleet *fleet)
 
         fleet->unlisted_ms = age_ms;
         if (age_ms > limit_ms)
-            return check_fail(check, "list",
-                              "list must follow every page and return machines in every state; create must fail if "
-                              "the service refuses",
-                              "%zu of %zu machines are listed %lld s after create has succeeded: %s is missing",
-                              json_count(fleet->listed), fleet->rehearsal.count, (long long)age_ms / 1000, missing);
+            return check_fail(
+                check, "list",
+                "`list` must fetch every page and return machines in every state; `create` must fail if the "
+                "service refuses the order",
+                "%zu of %zu machines are listed %lld s after `create` has succeeded: %s is missing",
+                json_count(fleet->listed), fleet->rehearsal.count, (long long)age_ms / 1000, missing);
         driver_pause(fleet->ordered_ms);
     }
 }
@@ -162,7 +165,9 @@ bool fleet_order(struct fleet *fleet)
 
 static bool fail_unsettled(struct fleet *fleet, size_t number, const char *slot, uint32_t wanted)
 {
-    static const char states[] = "list must map each of the service's states; if the service is slow, raise --timeout";
+    static const char states[] =
+        "`list` must translate each of the service's machine states to a `state`; if the service is "
+        "slow, raise --timeout";
     struct check *check = fleet->check;
     json_object *machine = fleet_machine(fleet, number);
     const char *name = fleet_name(fleet, number), *state = json_get_string_or(machine, "state", "missing");
@@ -171,20 +176,24 @@ static bool fail_unsettled(struct fleet *fleet, size_t number, const char *slot,
 
     if (wanted == MEMORIES_STATE_ABSENT)
         return check_fail(check, "delete",
-                          "delete must remove a machine in any state, and list must then omit the machine",
-                          "%s is still listed as %s after delete has succeeded", name, state);
+                          "`delete` must remove a machine in any state, and `list` must then omit the machine",
+                          "%s is still listed as %s after `delete` has succeeded", name, state);
     if (slot && is_running != (wanted == MEMORIES_STATE_READY))
-        return check_fail(check, "power", "power must honour `on`, and list must then report `stopped` or `running`",
+        return check_fail(check, "power",
+                          "`power` must start or stop the machine as the field `on` requests, and `list` must then "
+                          "report `running` or `stopped`",
                           "%s is listed as %s after it was switched %s", name, state, is_running ? "off" : "on");
     if (wanted != MEMORIES_STATE_READY || !is_running)
-        return check_fail(check, "list", states, "%s stays %s in the list", name, state);
+        return check_fail(check, "list", states, "machine %s is still listed in the state %s", name, state);
     if (!has_address || check->driver_depth == DRIVER_MACHINES)
-        return check_fail(check, "list", "list must return the machine's `address` as soon as the service has one",
+        return check_fail(check, "list",
+                          "the function `list` must return the machine's `address` as soon as the service has assigned "
+                          "one",
                           "%s is running, but has no address in the list", name);
 
     return check_fail(check, "create",
-                      "create must pass `user_data` unchanged to an image with cloud-init and sshd; list must return "
-                      "an `address` and `ssh_port` that this machine can reach",
+                      "`create` must pass `user_data` unchanged to an image with cloud-init and sshd; `list` must "
+                      "return an `address` and `ssh_port` that this computer can reach",
                       "the first login to a machine fails: %s", check->progress ? check->progress : name);
 }
 

@@ -33,10 +33,14 @@ void case_driver_login(struct check *check)
 
     const char *host_key = json_get_string(fleet.rehearsal.objects[0].outputs, "host_key");
     if (json_says(fleet.rehearsal.objects[1].outputs, "host_key", host_key))
-        check_fail(check, "create", "create must choose an image that generates its host keys at the first boot",
+        check_fail(check, "create",
+                   "the function `create` must choose an image that generates its SSH host keys at the first "
+                   "boot",
                    "two machines have the same host key, so the key can't identify which machine has an address");
     else if (!is_met_with(&fleet, host_key))
-        check_fail(check, "create", "create must choose an image whose sshd uses and keeps the host keys in /etc/ssh",
+        check_fail(check, "create",
+                   "the function `create` must choose an image whose sshd uses and keeps the host keys in "
+                   "/etc/ssh",
                    "a second login fails with the host key that the first login pinned");
     else if (is_met_with(&fleet, FOREIGN_HOST_KEY))
         check_fail(check, NULL, "look for an ssh wrapper in PATH that disables host key checking",

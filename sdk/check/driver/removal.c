@@ -99,8 +99,8 @@ static bool remove_all(struct removal *removal)
             return judge_unseen(removal);
         if (json_count(machines) && waited_ms > driver_lag_ms(removal->check) + driver_patience_ms(removal->check))
             return check_fail(removal->check, "delete",
-                              "delete must remove a machine in any state, and list must then omit the machine",
-                              "%s is still listed %lld s after delete",
+                              "`delete` must remove a machine in any state, and `list` must then omit the machine",
+                              "%s is still listed %lld s after the call of `delete`",
                               json_get_string_or(json_at(machines, 0), "name", "a machine"),
                               (long long)waited_ms / 1000);
         driver_pause(began_ms);

@@ -26,16 +26,16 @@ static const struct substitute {
     const char *name;
     const char *reason;
 } substitutes[] = {
-    { "create", "for a machine driver, see driver-create" },
-    { "create-again", "for a machine driver, see driver-lost" },
-    { "found-again", "for a machine driver, see driver-lost" },
-    { "power", "for a machine driver, see driver-power" },
-    { "destroy", "for a machine driver, see driver-delete" },
-    { "discover", "for a machine driver, see driver-create" },
-    { "apart", "for a machine driver, see driver-delete" },
-    { "names", "for a machine driver, see driver-create" },
-    { "large-batch", "for a machine driver, see driver-pages" },
-    { "outage", "for a machine driver, see driver-outage" },
+    { "create", "for a machine driver, see the case driver-create" },
+    { "create-again", "for a machine driver, see the case driver-lost" },
+    { "found-again", "for a machine driver, see the case driver-lost" },
+    { "power", "for a machine driver, see the case driver-power" },
+    { "destroy", "for a machine driver, see the case driver-delete" },
+    { "discover", "for a machine driver, see the case driver-create" },
+    { "apart", "for a machine driver, see the case driver-delete" },
+    { "names", "for a machine driver, see the case driver-create" },
+    { "large-batch", "for a machine driver, see the case driver-pages" },
+    { "outage", "for a machine driver, see the case driver-outage" },
 };
 
 bool driver_is(const struct plugin *plugin)
@@ -46,12 +46,14 @@ bool driver_is(const struct plugin *plugin)
 const char *driver_exemption(const char *case_name, const struct check_options *options)
 {
     if (text_is_listed(case_name, with_nodes) || text_equals(case_name, "driver-login"))
-        return options->may_log_in ? NULL : "the case requires a real machine: see --log-in";
+        return options->may_log_in ? NULL : "this test case requires a real machine: see the option --log-in";
     if (text_is_listed(case_name, with_machines) || text_begins_with(case_name, DRIVER_CASE_PREFIX))
         return NULL;
 
     const struct substitute *substitute = ARRAY_FIND(substitutes, ARRAY_COUNT(substitutes), name, case_name);
-    return substitute ? substitute->reason : "the kit implements this for a machine driver";
+    return substitute ? substitute->reason
+                      : "a machine driver does not need this case, because the plugin kit implements the tested "
+                        "behavior";
 }
 
 bool driver_is_gate(const char *case_name)

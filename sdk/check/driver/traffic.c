@@ -194,7 +194,8 @@ static bool on_command(const struct memories_command *command)
 
         /* The case goes on, and deletes its machines. */
         check_break(&(struct check){ .report = guarding->report }, RULE_DRIVERS, NULL,
-                    "delete, power and list must use only the service's API, because a broken machine accepts no login",
+                    "`delete`, `power` and `list` must use only the service's API, because a broken machine "
+                    "accepts no login",
                     "one of the driver's functions logs in to the machine by ssh");
         return guarding->subject->options->may_log_in;
     }

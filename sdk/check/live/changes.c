@@ -68,8 +68,8 @@ void live_deploy(struct live *live)
         live_did(live, "with the spec's firewall enforced, deploy", deployment) ? live_write(live) : NULL;
     if (problem)
         check_fail(check, "converge",
-                   "report done only when clients can be served, or fix the command or the "
-                   "`environment`",
+                   "report done only when clients can be served, or fix the test command (--write, --read) or "
+                   "the `environment` that it uses",
                    "deploy has finished, but %s", problem);
     if (live_works(live, "after deploy"))
         json_each(json_get(live->scene.spec, "nodes"), node)
@@ -122,7 +122,7 @@ void live_update(struct live *live)
         live_works(live, "after rotate --passwords");
     if (!update(live, live->change ? live->change : "hardware.cpu.vcpus=3", true) && live->change &&
         !live->check->failed)
-        check_fail(live->check, "plan", NULL, "the change %s has no effect", live->change);
+        check_fail(live->check, "plan", NULL, "the configuration change %s has no effect", live->change);
     if (live_works(live, "after update") &&
         live_did(live, "restart", memories_restart(live->context, live->id, NULL, 0, &live->error)) &&
         live_works(live, "after restart"))
@@ -136,9 +136,12 @@ static void expect_size(struct live *live, const struct memories_group_size *siz
         count += json_says(node, "role", size->group);
     json_object *group = json_get(json_get(json_get(live->scene.spec, "scaling"), "groups"), size->group);
     if (count != size->count || count != json_get_int(group, "count", 0))
-        check_fail(live->check, "plan", "a group must be a role, and `config` must name the key that sets its `count`",
-                   "%u nodes of the group %s were requested, but the spec has %u nodes and the `count` %d", size->count,
-                   size->group, count, (int)json_get_int(group, "count", 0));
+        check_fail(live->check, "plan",
+                   "each group in `scaling` must be named after a node role, and its `config` must name the "
+                   "configuration key that sets its `count`",
+                   "%u nodes of the group %s were requested, but the spec has %u such nodes, and the group's "
+                   "`count` is %d",
+                   size->count, size->group, count, (int)json_get_int(group, "count", 0));
 }
 
 /* False, without a failure, if the number is refused and `may_refuse`. */
@@ -159,7 +162,7 @@ void live_scale(struct live *live)
 {
     AUTO_JSON json_object *groups = json_ref(json_get(json_get(live->scene.spec, "scaling"), "groups"));
     if (!json_first_entry(groups))
-        check_not_applicable(live->check, "its spec has no `scaling`");
+        check_not_applicable(live->check, "the topology's spec has no `scaling`");
     json_each_member(groups, name, group) {
         uint32_t count = (uint32_t)json_get_int(group, "count", 0);
         int step = count < json_get_int(group, "max", INT64_MAX) ? 1 : -1;
@@ -191,7 +194,7 @@ static void try_reading(struct live *live, const char *name)
         AUTO_JSON json_object *answer = check_call(live->check, check_slot("act"), NULL, request, NULL);
         const char *told = json_get_string(json_get(answer, "result"), json_get_string(node, "name"));
         if (json_equal(answer, usual) || text_equals(told, PROBE_ERROR_BODY))
-            check_fail(live->check, "act", "check each exit code",
+            check_fail(live->check, "act", "check the exit code of each command that the action runs",
                        "%s does not detect that a command on a node has failed", name);
     }
     probe = (struct probe){ .is_live = true };
@@ -226,8 +229,8 @@ void live_uses(struct live *live)
     bool has_ports = json_count(json_get(live->scene.spec, "client_ports"));
     if (!has_ports && (!json_get(live->status, "environment") || strstr(variables, "secret:client/"))) {
         check_not_applicable(live->check,
-                             "the topology exports no variables to other deployments, or its clients need the key "
-                             "that manages it");
+                             "the topology exports no variables to other deployments, or its clients would need the "
+                             "deployment's management key");
         return;
     }
     check_client_ports(live->check, live->scene.spec, variables);

@@ -22,7 +22,9 @@ static bool says(const struct live *live, const char *trait)
 
 static const char *revision_grows(struct live *live)
 {
-    return live_revision(live) > live->revision ? NULL : "no copy has a higher `revision`";
+    return live_revision(live) > live->revision
+               ? NULL
+               : "after a write, no copy of the data has a higher `revision` than before";
 }
 
 /* A look right after a write may find copies that lack it. */
@@ -37,8 +39,9 @@ static void judge_revisions(struct live *live)
             json_each(json_get(set, "copies"), copy)
                 if (json_get_bool(copy, "current", false) &&
                     json_get_int(copy, "revision", INT64_MAX) <= live->revision)
-                    check_fail(live->check, "status", "a current copy with a lower revision counts as a loss of data",
-                               "a copy is `current`, but lacks a write that was acknowledged");
+                    check_fail(live->check, "status",
+                               "a copy that is `current` but has a lower `revision` is treated as data loss",
+                               "a copy of the data is reported as `current`, but lacks a write that was acknowledged");
     }
 }
 
@@ -61,8 +64,10 @@ void live_mark(struct live *live)
                    "the check can't test whether data is kept: pass --write and --read, or add `live_check` to the "
                    "plugin's description");
     else if (!has_data)
-        check_fail(live->check, "plan", "declare `data`; otherwise a node is replaced without a warning",
-                   "the deployment stores the test marks, so at least one node must declare `data`");
+        check_fail(live->check, "plan",
+                   "declare `data` on the nodes that store data; otherwise such a node is replaced without a "
+                   "warning",
+                   "the deployment stores the test values, so at least one node must declare `data`");
     else if (json_get(live_current_copy(live), "revision"))
         judge_revisions(live);
     AUTO_JSON json_object *nodes = json_ref(json_get(live->scene.real, "nodes"));
@@ -98,8 +103,9 @@ static void disturb_backups(struct live *live)
         const char *name = json_get_string(probe.only_node, "name");
         if (bytes == SIZE_MAX && name && json_count(nodes) > 2 && live->write && live_has_other_copies(live, name) &&
             !json_says(live->status, "leader", name))
-            check_fail(live->check, "backup", "take the backup from another copy",
-                       "the backup fails while only %s does not respond", name);
+            check_fail(live->check, "backup",
+                       "if a node does not respond, take the backup from another node that has a copy of the data",
+                       "the backup fails although %s is the only node that does not respond", name);
         if (bytes < whole / 2)
             check_fail(
                 live->check, "backup", "check each result, because an incomplete backup would replace a good backup",
@@ -147,7 +153,8 @@ static char *make_backup(struct live *live)
     AUTO_JSON json_object *told =
         live_result(live, "backup", memories_backup(live->context, live->id, file, NULL, &live->error));
     if (*live->mark && (json_get_bool(told, "empty", false) || json_get_bool(told, "lost", false)))
-        check_fail(live->check, "backup", NULL, "the backup counts as `empty`, although marks were written");
+        check_fail(live->check, "backup", NULL,
+                   "the backup is reported as `empty` or `lost`, although test values were written");
     return told ? STEAL(file) : NULL;
 }
 
@@ -184,7 +191,8 @@ void live_restore(struct live *live)
     memcpy(live->mark, saved, MARK_BYTES);
     if (live_did(live, "restore", memories_restore(live->context, live->id, file, NULL, &live->error)) &&
         live_works(live, "after restore") && live->marks && strstr(live->marks, later))
-        check_fail(live->check, "restore", NULL, "a mark that was written after the backup still exists");
+        check_fail(live->check, "restore", NULL,
+                   "a test value that was written after the backup still exists after the restore");
 }
 
 /* ---- Loss -------------------------------------------------------------------------------------------------------- */
@@ -232,11 +240,12 @@ static bool start_empty(struct live *live)
         return false;
     if (json_get(live_current_copy(live), "lineage"))
         check_fail(live->check, "converge",
-                   "initialize new data only with `never_worked`, in a restore, or if the data is `given_up`",
+                   "initialize new data only if the request has `never_worked`, during a restore, or if the "
+                   "data is marked `given_up`",
                    "after all nodes have lost their data, new data was initialized");
     else if (json_says(live->status, "status", "running") && live_write(live))
         check_fail(live->check, "status", NULL,
-                   "no mark can be written without data, but the reported status is \"running\"");
+                   "the data is lost and no test value can be written, but the reported status is \"running\"");
     return !live->check->failed;
 }
 
@@ -253,8 +262,9 @@ void live_loss(struct live *live)
     *live->mark = '\0';
     if (live_did(live, "heal --allow-data-loss, in which converge gets `given_up`,",
                  memories_heal(live->context, live->id, NULL, MEMORIES_ALLOW_DATA_LOSS, &live->error)) &&
-        live_works(live, "after the lost data was given up") &&
+        live_works(live, "after the data loss was accepted with --allow-data-loss") &&
         json_says(live_current_copy(live), "lineage", json_get_string(former, "lineage")))
-        check_fail(live->check, "status", "generate a random lineage when data is initialized",
-                   "the new data has the lineage of the lost data");
+        check_fail(live->check, "status",
+                   "generate a random `lineage` (the data's identifier) when data is initialized",
+                   "the newly initialized data has the same `lineage` as the lost data");
 }

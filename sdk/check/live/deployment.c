@@ -85,8 +85,8 @@ bool live_did(struct live *live, const char *what, memories_deployment *result)
             if (json_object_object_get_ex(copy, "lineage", NULL) && !json_get(copy, "lineage") &&
                 !json_get(copy, "backup_only"))
                 check_fail(live->check, "converge",
-                           "wait for every copy; otherwise the next batch of a change may remove the last "
-                           "copy",
+                           "wait until every node has its copy of the data; otherwise the next batch of a rolling "
+                           "change may remove the last copy",
                            "%s has finished, but %s has no copy of %s yet", what, json_get_string(copy, "node"), name);
     }
     return succeeded(live, what);
@@ -211,7 +211,7 @@ static const char *run_command(struct live *live, const char *verb, const char *
     live->marks = buffer_take(&output);
     if (result.end == CHILD_WELL && live->marks)
         return NULL;
-    return live_say(live, "the command that %s the mark fails (%s): %s", verb,
+    return live_say(live, "the command that %s the test value fails (%s): %s", verb,
                     result.end == CHILD_LATE ? "timed out" : result.how,
                     filter_text(live->session, (char *)child_first_line(&result)));
 }
@@ -235,5 +235,5 @@ const char *live_read(struct live *live)
         return NULL;
     if (run_command(live, "reads", (const char *const[]){ "sh", "-c", live->read, NULL }))
         return live->problem;
-    return strstr(live->marks, live->mark) ? NULL : "the mark that was written can't be read back";
+    return strstr(live->marks, live->mark) ? NULL : "the test value that was written can't be read back";
 }

@@ -23,7 +23,7 @@ void live_requests(struct live *live)
     AUTO_JSON json_object *release = scene_release_request(&live->scene, "ready");
     json_set_bool(release, "check", true);
     check_try(live->check, check_slot("release"), NULL, release);
-    live_works(live, "after failed requests and a `check` call of release");
+    live_works(live, "after failed requests and a call of the slot `release` with `check` set");
 }
 
 /* ---- The processes of a node (docs/internals/local-node.md) ------------------------------------------------------ */
@@ -94,7 +94,7 @@ static const char *is_not_overstated(struct live *live)
         json_says(live->status, "status", "degraded") && json_find_true(json_get(live->status, "members"), "healthy");
     return is_up || !live->write || live_write(live)
                ? NULL
-               : "marks can be written, but the status is not \"degraded\" with a healthy member";
+               : "test values can be written, but the status is not \"degraded\" with a healthy member";
 }
 
 void live_hang(struct live *live)
@@ -152,7 +152,7 @@ static const char *is_released(struct live *live)
                       json_get_bool(json_get(live->scene.spec, "rollout"), "replace", true);
     return !is_untried || (!live_look(live) && releases(live, live->node))
                ? NULL
-               : "release does not allow the node to be removed";
+               : "the slot `release` does not allow the node to be removed";
 }
 
 /* A node without its definition is lost. One that was only killed would be started again. */
@@ -174,8 +174,10 @@ static void release_to_nobody(struct live *live, const char *name)
     bool is_done = releases(live, name);
     probe = (struct probe){ .is_live = true };
     if (is_done && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
-        check_fail(live->check, "release", "wait until other nodes have taken over",
-                   "the plugin releases %s, which has the data, while no other node responds", name);
+        check_fail(live->check, "release", "release a node only after other nodes have taken over its data",
+                   "the plugin allows node %s to be removed, although that node has the data and no other node "
+                   "responds",
+                   name);
 }
 
 /* The second one is lost when it is replaced, if a majority is left without it. */

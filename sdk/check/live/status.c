@@ -11,7 +11,7 @@ static const char *members_problem(struct live *live)
     json_object *members = json_get(live->status, "members"), *nodes = json_get(live->scene.real, "nodes");
     const char *leader = json_get_string(live->status, "leader");
     if (leader && !json_find(nodes, "name", leader))
-        return live_say(live, "the `leader` %s is not a node", leader);
+        return live_say(live, "the status names %s as `leader`, but no node has that name", leader);
     json_each(nodes, node) {
         const char *name = json_get_string(node, "name");
         json_object *member = json_find(members, "name", name);
@@ -20,7 +20,8 @@ static const char *members_problem(struct live *live)
                             json_get_string_or(member, "message", "no message was given"));
         json_each(nodes, other)
             if (other != node && json_says(json_get(other, "outputs"), "address", json_get_string(member, "address")))
-                return live_say(live, "the member %s has the address of %s", name, json_get_string(other, "name"));
+                return live_say(live, "the status reports member %s with the address of another node, %s", name,
+                                json_get_string(other, "name"));
     }
     return json_count(members) == json_count(nodes) ? NULL : "the status has more members than there are nodes";
 }
@@ -34,7 +35,8 @@ const char *live_unlisted(struct live *live, json_object *holder)
         json_each_member(json_get(live->status, "data"), set_name, set)
             is_listed |= json_find(json_get(set, "copies"), "node", name) != NULL;
         if (!is_listed && json_count(json_get(node, "data")))
-            return live_say(live, "%s has `data`, but is not among the `copies`", name);
+            return live_say(live, "node %s has `data` in the spec, but the status does not list it under `copies`",
+                            name);
     }
     return NULL;
 }
@@ -52,8 +54,9 @@ static const char *copies_problem(struct live *live, const char *set, json_objec
         if (!json_count(json_get(node, "data")))
             return live_say(live, "a copy of %s is on \"%s\", which is not a node with `data` in the spec", set, name);
         if (!json_says(copy, "lineage", lineage) || json_get_bool(copy, "damaged", false))
-            return live_say(live, "the copy of %s on %s is `damaged`, or lacks the lineage of the other copies", set,
-                            name);
+            return live_say(
+                live, "the copy of %s on %s is `damaged`, or does not have the same `lineage` as the current copy", set,
+                name);
         if (live_unlisted(live, node))
             return live->problem;
     }
@@ -109,7 +112,7 @@ static const char *is_copied(struct live *live)
             json_set_int(live->written, name, highest_revision(set));
         json_each(json_get(set, "copies"), copy)
             if (json_get_int(copy, "revision", INT64_MAX) < json_get_int(live->written, name, 0))
-                return live_say(live, "the `revision` of %s on %s does not catch up", name,
+                return live_say(live, "the `revision` of %s on node %s does not catch up with the latest write", name,
                                 json_get_string(copy, "node"));
     }
     return NULL;
@@ -171,5 +174,7 @@ void live_expect_no_change(struct live *live, const char *slot, json_object *req
     }
     bool is_harmless = !live_read(live) && text_is_same(marks, live->marks);
     (is_harmless ? check_advise : check_fail)(
-        live->check, slot, NULL, "this slot should change nothing here, but each call changes the data's revision");
+        live->check, slot, NULL,
+        "this slot should change no data in this situation, but each call changes the data's "
+        "revision");
 }

@@ -21,15 +21,15 @@ static const struct canned {
     [PROBE_HTTP_UNREACHABLE] = { "connections are refused", 0, MEMORIES_TRANSIENT, "", "connection refused" },
     [PROBE_HTTP_TIMEOUT] = { "requests time out", 0, MEMORIES_TIMEOUT, "", "timed out" },
     [PROBE_HTTP_LOST] = { "responses are lost", 0, MEMORIES_TIMEOUT, "", "timed out" },
-    [PROBE_HTTP_UNAUTHORIZED] = { "requests end with 401 and commands with 1", 401, 0, "no", NULL },
-    [PROBE_HTTP_THROTTLED] = { "requests end with 429 and commands with 1", 429, 0, "no", NULL },
+    [PROBE_HTTP_UNAUTHORIZED] = { "requests get HTTP status 401 and commands exit with 1", 401, 0, "no", NULL },
+    [PROBE_HTTP_THROTTLED] = { "requests get HTTP status 429 and commands exit with 1", 429, 0, "no", NULL },
     [PROBE_HTTP_OK] = { "requests succeed", 200, 0, "{}", NULL },
     [PROBE_HTTP_EMPTY] = { "responses are empty", 200, 0, "", NULL },
     [PROBE_HTTP_RUBBISH] = { "responses are truncated", 200, 0, "{\"a\": [1, {\"b\": \"", NULL },
-    [PROBE_HTTP_DENIED] = { "requests end with 403 and commands with 1", 403, 0, "no", NULL },
-    [PROBE_HTTP_NOT_FOUND] = { "requests end with 404 and commands with 1", 404, 0, "no", NULL },
-    [PROBE_HTTP_ERROR] = { "requests end with 500 and commands with 1", 500, 0, PROBE_ERROR_BODY, NULL },
-    [PROBE_HTTP_UNAVAILABLE] = { "requests end with 503 and commands with 1", 503, 0, "no", NULL },
+    [PROBE_HTTP_DENIED] = { "requests get HTTP status 403 and commands exit with 1", 403, 0, "no", NULL },
+    [PROBE_HTTP_NOT_FOUND] = { "requests get HTTP status 404 and commands exit with 1", 404, 0, "no", NULL },
+    [PROBE_HTTP_ERROR] = { "requests get HTTP status 500 and commands exit with 1", 500, 0, PROBE_ERROR_BODY, NULL },
+    [PROBE_HTTP_UNAVAILABLE] = { "requests get HTTP status 503 and commands exit with 1", 503, 0, "no", NULL },
 };
 
 const char *probe_http_text(enum probe_http way)

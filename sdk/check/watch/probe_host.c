@@ -336,7 +336,8 @@ static const struct memories_host *old_table(const struct memories_host *table, 
     size_t bytes = host_ends[0].bytes;
     for (size_t i = 0; i < ARRAY_COUNT(host_ends) && host_ends[i].minor <= minor; i++)
         bytes = host_ends[i].bytes;
-    struct memories_host *old = guard_new(bytes, sizeof(void *), "the host table of the oldest core that it supports");
+    struct memories_host *old =
+        guard_new(bytes, sizeof(void *), "the host table of the oldest core that the plugin supports");
     if (!old)
         return NULL;
 

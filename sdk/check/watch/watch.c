@@ -122,7 +122,9 @@ void watch_bytes(const struct memories_call *call, const char *place, const char
     text_keep(&name, bytes ? needles_find(needles, bytes, count) : NULL);
     pthread_mutex_unlock(&lock);
     if (name)
-        report(call, RULE_SECRETS, "this text is displayed or recorded: refer to a secret by its reference",
+        report(call, RULE_SECRETS,
+               "this text is displayed or recorded, so put the secret's reference (secret:NAME) in it "
+               "instead of the value",
                "%s, or a part of it, is in %s", name, place);
 }
 
@@ -172,8 +174,9 @@ static void review(const struct memories_call *call, const char *name, json_obje
     struct check aside = { .report = watched->report };
     json_each(problems, entry) {
         const char *problem = json_get_string(entry, "text");
-        const char *hint =
-            json_get_bool(entry, "is_misspelt", false) ? "if the field is your own, begin its name with x_" : NULL;
+        const char *hint = json_get_bool(entry, "is_misspelt", false)
+                               ? "if this is a custom field of your plugin, begin its name with x_"
+                               : NULL;
         if (!is_new(reported, problem))
             continue;
         if (call->plugin->abi_minor < 4 || call->count || text_equals(name, "prepare"))
@@ -194,7 +197,7 @@ void watch_answers(const struct memories_call *call)
     json_each_string(text_equals(call->slot, "release") ? json_get(call->result, "released") : NULL, name)
         if (!json_has_string(json_get(request, "leaving"), name))
             report(call, RULE_RELEASE, "return only nodes listed in `leaving`, because released nodes are destroyed",
-                   "the plugin released %s, which was not being removed", name);
+                   "the plugin released %s for destruction, although that node was not listed in `leaving`", name);
 }
 
 /* ---- Cancellation and retries ------------------------------------------------------------------------------------ */
@@ -219,7 +222,8 @@ void watch_round(const struct memories_call *call)
     visit.clock_reads = 0;
     json_object_put(STEAL(visit.round_failures));
     if (is_pure(call))
-        report(call, RULE_PURE, "send requests in prepare, and store the results in the choices",
+        report(call, RULE_PURE,
+               "send requests in the slot `prepare`, and store the results in the `choices` that it returns",
                "the plugin sent requests or ran commands");
     watch_step(watched->cancel);
 }
@@ -235,9 +239,11 @@ void watch_node_request(const struct memories_call *call, uint32_t timeout_ms)
 {
     if (timeout_ms > STATUS_REQUEST_MS_MAX && text_equals(call->slot, "status") &&
         !strstr(call->invocation->request, "\"verify\""))
-        report(call, RULE_HTTP, NULL, "a node that hangs would delay each status call by %u ms", timeout_ms);
+        report(call, RULE_HTTP, NULL,
+               "a request's timeout is too long: a node that hangs would delay each status call by %u ms", timeout_ms);
     if (text_equals(call->slot, "restore") && !json_get_bool(call->plugin->description, "live_data", false))
-        report(call, RULE_BACKUPS, "write only to `targets`, or declare `live_data`",
+        report(call, RULE_BACKUPS,
+               "write only to the request's `targets`, or declare `live_data` in the plugin's description",
                "the plugin accesses the nodes during a restore");
 }
 
@@ -280,7 +286,7 @@ bool watch_pause(const char *function, int64_t ms)
     if (visit.follows) {
         if (ms > FOLLOW_PAUSE_MS_MAX)
             report(visit.call, RULE_CANCELLATION, "use shorter pauses, and call host->cancelled between them",
-                   "the plugin can't be cancelled for %lld ms, in %s", (long long)ms, function);
+                   "the plugin can't be cancelled for %lld ms, while it waits in %s", (long long)ms, function);
         watch_step(atomic_exchange(&watched->cancel, 1));
         return true;
     }

@@ -33,7 +33,7 @@ echo "mistakes"
 finds_mistake 's|"address_resource": "port/"|"address_resource": "nic/"|' \
     "the \`address_resource\` of node1 is nic/node1, which is not among the resources"
 finds_mistake 's|"address_resource": "port/"|"address_resource": "node/"|' \
-    "an \`address_resource\` is, or depends on, node/node1"
-finds_mistake 's/"address": next_address/"ip": next_address/' "port/node1 is not ready with an output \`address\`"
+    "it is, or depends on, the node resource node/node1"
+finds_mistake 's/"address": next_address/"ip": next_address/' "port/node1 is not ready, or has no output \`address\`"
 finds_mistake 's/{"node": name}/{"node": name, "ip": request["choices"]["nodes"][name]["address"]}/; s/\["node"\]}/["ip"]}/' \
-    "the assigned address changes the input ip of port/node1, which replaces the resource"
+    "the input ip of port/node1 changes, which would replace that resource"

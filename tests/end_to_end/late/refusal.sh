@@ -19,7 +19,8 @@ expect 0 memories plan idle.yaml
 
 echo "check gives advice, and fails only for a configuration that needs the addresses"
 expect 0 memories-plugin check --only prepare plugins/provider-lease.exec
-contains "$out" "advice prepare: prepare: the address of node1 is null, so no cluster can be planned"
+contains "$out" \
+    "advice prepare: prepare: the address of node1 is null after \`prepare\`, so neither a cluster nor a service"
 contains "$out" "as the node's \`address_resource\` (documents.md), or write a machine driver"
 expect 1 memories-plugin check --only prepare --config cluster.yaml plugins/provider-lease.exec
 contains "$out" "to name an \`address_resource\`"

@@ -133,7 +133,7 @@ journal_is "start-2"
 version 1
 : >"$data/fail"
 expect 0 memories update shop swarm.yaml
-contains "$err" "this version or a later one has already run successfully"
+contains "$err" "this version or a later one has already succeeded"
 contains "$err" "no such column"
 journal_is "release-1 start-1"
 

@@ -46,14 +46,14 @@ static int32_t check_neighbour(struct spec *spec, json_object *service, size_t i
     const char *name = json_get_string(service, "name");
     json_object *ports = json_get_array(service, "ports"), *volumes = json_get_array(service, "volumes");
     if (server_has_service(name))
-        return refuse_clash(spec, index, "name", "give the service another name, or remove the key server",
+        return refuse_clash(spec, index, "name", "give the service another name, or remove the key `server`",
                             SHORT_TEXT(64, "the name %s", name));
     json_each(ports, port)
         if (json_get_int(port, "published", 0) == SERVER_PORT && !strcmp(json_get_string(port, "protocol"), "tcp"))
-            return refuse_clash(spec, index, "ports", "publish another port, or remove the key server",
+            return refuse_clash(spec, index, "ports", "publish another port, or remove the key `server`",
                                 "port " PORT "/tcp");
     if (json_find(volumes, "name", SERVER_DATABASE))
-        return refuse_clash(spec, index, "volumes", "give the volume another name, or remove the key server",
+        return refuse_clash(spec, index, "volumes", "give the volume another name, or remove the key `server`",
                             "the volume " SERVER_DATABASE);
     return MEMORIES_OK;
 }
@@ -178,9 +178,9 @@ static int32_t add_services(struct spec *spec, int managers, int workers, bool k
     json_object *asked = json_get_object(spec->config, "server");
     int64_t replicas = json_get_int(asked, "replicas", nodes < API_REPLICAS ? nodes : API_REPLICAS);
     if (replicas > nodes && !server_is_balanced(spec))
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "add nodes, or lower replicas",
-                           "each node can run only one server: expected at most %d replicas, found %lld", nodes,
-                           (long long)replicas);
+        return plugin_fail(
+            spec->call, MEMORIES_INVALID, "config.server.replicas", "add nodes, or lower the value of `replicas`",
+            "each node can run only one server: expected at most %d replicas, found %lld", nodes, (long long)replicas);
     json_object *api = add_api(spec, replicas);
     if (!worker_is_wanted(spec))
         add_idle_worker(spec, worker_role);

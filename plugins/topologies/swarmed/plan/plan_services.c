@@ -100,18 +100,21 @@ static int32_t check_placement(struct services *services, json_object *asked, si
     const char *node = json_get_string(json_get_object(asked, "placement"), "node");
     const char *role = json_get_string(json_get_object(asked, "placement"), "role");
     if (node && role && has_node(services, node) && strncmp(node, role, strlen(role)) != 0)
-        return REFUSE(services, index, "placement.role", "remove role or node",
-                      "service %s is bound to %s, which is not a %s", name_of(asked), node, role);
+        return REFUSE(services, index, "placement.role", "remove either placement.role or placement.node",
+                      "service %s is bound to node %s, which does not have the role %s", name_of(asked), node, role);
     if (!services->workers && (text_equals(role, WORKERS) || text_begins_with(node, WORKERS)))
-        return REFUSE(services, index, "placement", "remove the placement, or raise config.swarm.worker_nodes",
+        return REFUSE(services, index, "placement",
+                      "remove the service's `placement`, or raise config.swarm.worker_nodes",
                       "service %s has to run on a worker, and the swarm has none", name_of(asked));
     if (!node || has_node(services, node))
         return MEMORIES_OK;
     if (!services->workers)
-        return REFUSE(services, index, "placement.node", "name a node that will exist, or remove the key",
+        return REFUSE(services, index, "placement.node",
+                      "set placement.node to one of the swarm's nodes, or remove that key",
                       "service %s is bound to %s, but the nodes are manager-1 to manager-%d", name_of(asked), node,
                       services->managers);
-    return REFUSE(services, index, "placement.node", "name a node that will exist, or remove the key",
+    return REFUSE(services, index, "placement.node",
+                  "set placement.node to one of the swarm's nodes, or remove that key",
                   "service %s is bound to %s, but the nodes are manager-1 to manager-%d and worker-1 to worker-%d",
                   name_of(asked), node, services->managers, services->workers);
 }
@@ -136,7 +139,7 @@ static int32_t check_room(struct services *services, json_object *asked, size_t 
     int64_t replicas = json_get_int(asked, "replicas", 1);
     if (!takes_port_of_node(services, asked) || replicas <= room)
         return MEMORIES_OK;
-    return REFUSE(services, index, "replicas", "add nodes, or lower replicas, or publish no port",
+    return REFUSE(services, index, "replicas", "add nodes, lower the value of `replicas`, or do not publish a port",
                   "service %s publishes a port, so each node can run only one of its tasks: expected at most %d "
                   "replicas, found %lld",
                   name_of(asked), room, (long long)replicas);
@@ -202,8 +205,8 @@ static int32_t add_environment(struct services *services, json_object *service, 
     if (!variables)
         return MEMORIES_OK;
     if (json_get(asked, "env"))
-        return REFUSE(services, index, "environment", "put all variables under one of the two keys",
-                      "service %s has both env and environment", name_of(asked));
+        return REFUSE(services, index, "environment", "put all variables under either `env` or `environment`",
+                      "service %s has both the keys `env` and `environment`", name_of(asked));
     services->spec->failed |= json_set(service, "env", json_ref(variables));
     return MEMORIES_OK;
 }
@@ -232,8 +235,8 @@ static int32_t check_mode(struct services *services, json_object *asked, size_t 
 {
     if (!json_says(asked, "mode", "global") || !json_get(asked, "replicas"))
         return MEMORIES_OK;
-    return REFUSE(services, index, "replicas", "remove replicas, or set mode to replicated",
-                  "service %s is global: it runs one task on every node, so replicas can't be set",
+    return REFUSE(services, index, "replicas", "remove the key `replicas`, or set `mode` to \"replicated\"",
+                  "service %s is global: it runs one task on every node, so `replicas` can't be set",
                   json_get_string(asked, "name"));
 }
 

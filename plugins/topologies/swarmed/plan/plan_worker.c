@@ -54,22 +54,23 @@ static int32_t check_model(struct spec *spec, json_object *model, size_t index, 
     const char *where = plugin_format(spec->call, "config.server.models[%zu]", index);
     bool has_program = json_get(model, "program"), has_image = json_get(model, "image");
     if (json_get(model, "package"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "set program or image instead",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                           "remove the key `package`, and set `program` or `image` instead",
                            "a swarm runs " MODEL_PROGRAM " in a container, which can't use the node's packages");
     if (has_program && has_image)
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove one of the two keys",
-                           "expected either program or image, found both");
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove either the key `program` or the key `image`",
+                           "expected either the key `program` or the key `image`, found both");
     if (!has_program && !has_image)
         return plugin_fail(spec->call, MEMORIES_INVALID, where,
-                           "add program: DIRECTORY with a release of llama.cpp for the nodes, or image: NAME of an "
-                           "image whose entry point is that program",
+                           "add `program: DIRECTORY` (a release of llama.cpp that runs on the nodes), or `image: NAME` "
+                           "(an image whose entry point is that program)",
                            "running the model file requires " MODEL_PROGRAM
                            ", but the configuration does not specify where the nodes get that program");
     for (size_t i = 0; i < json_count(services); i++)
         if (!strcmp(json_get_string(json_at(services, i), "name"), service))
-            return plugin_fail(spec->call, MEMORIES_INVALID, where, "give the model or that service another name",
-                               "the model's service is named %s, which is already the name of config.services[%zu]",
-                               service, i);
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, where, "rename either the model or the service that has the same name",
+                "the model's service is named %s, which is already the name of config.services[%zu]", service, i);
     return MEMORIES_OK;
 }
 

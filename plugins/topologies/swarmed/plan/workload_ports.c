@@ -22,7 +22,7 @@ static int32_t check_health(const struct workload *workload)
     int port = first_port(workload);
     if (path && !port)
         return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY, "list the workload's ports in config.workload.ports",
-                           "expected a port to check, found none");
+                           "a health check needs a port, but the workload has none");
     if (json_get_int(health, "port", port) != port)
         return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".port", "remove the key",
                            "the gateways of a swarm can run health checks only on the first port of workload.ports, "
@@ -112,7 +112,8 @@ static int32_t refuse_same_target(struct spec *spec, json_object *program, json_
         if (port != web && json_equal(json_get(port, "target"), json_get(web, "target")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
                                "set `port` to the port on which the service serves HTTP",
-                               "service %s publishes its port %s, which may also be the port of its site",
+                               "service %s publishes its port %s, but the same port may also be the one on which the "
+                               "service serves its site",
                                program_name(program), json_object_get_string(json_get(port, "target")));
     return MEMORIES_OK;
 }

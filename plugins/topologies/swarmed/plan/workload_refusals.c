@@ -24,16 +24,16 @@ static const struct refusal of_workload[] = {
       "add the service cache: {image: \"redis:7\", volumes: [\"cache:/data\"]}, and the variable "
       "REDIS_URL: redis://cache:6379" },
     { "commands", "the programs of a swarm run in containers, so commands that run on the node would not affect them",
-      "move the commands to the Dockerfile, build.command or workload.release" },
+      "move the commands to the Dockerfile, to `build.command` or to `workload.release`" },
     { "backup", "a swarm runs no commands before or after a backup: it stops the services that have volumes instead",
       "remove the key, or write a dump with a scheduled job" },
 };
 
 static const struct refusal of_program[] = {
     { "user", "the programs of a swarm run as their image's user, not under an account of the node",
-      "remove the key; to set the user, use image_user, which replaces the USER of an image" },
+      "remove the key; to set the user, use `image_user`, which overrides the image's USER" },
     { "start_delay_ms", "Docker starts a task immediately, and does not support a delay",
-      "remove the key, or make the program wait" },
+      "remove the key, or add the delay to the program itself" },
     { "depends_on", "Docker starts the services of a swarm in no particular order",
       "remove the key, and make the program retry its connections" },
 };
@@ -50,9 +50,10 @@ static int32_t refuse_any(struct spec *spec, json_object *holder, const struct r
 static int32_t refuse_shared_keys(struct spec *spec, json_object *holder)
 {
     if (json_get(holder, "restart") && !json_says(holder, "restart", "always"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "restart"),
-                           "remove the key; put a one-off command into release or jobs",
-                           "a swarm always restarts a program that has exited");
+        return plugin_fail(
+            spec->call, MEMORIES_INVALID, workload_key(spec, holder, "restart"),
+            "remove the key `restart`; put a command that should run only once under `release` or `jobs`",
+            "a swarm always restarts a program that has exited");
     return refuse_any(spec, holder, of_program, ARRAY_COUNT(of_program));
 }
 
@@ -74,8 +75,8 @@ int32_t refuse_workload_keys(struct spec *spec, json_object *asked)
                            "the programs run in containers, which can't use the packages of their node");
     if (json_count(json_get(asked, "keep")) && !is_recipe && !build_dockerfile(asked))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.keep",
-                           "write each path as in volumes: [\"uploads:/app/uploads\"]",
-                           "a swarm supports workload.keep only for an image that it builds itself");
+                           "list each path under `volumes` instead, as in volumes: [\"uploads:/app/uploads\"]",
+                           "a swarm supports workload.keep only for an image that is built during the deployment");
     return MEMORIES_OK;
 }
 
@@ -86,7 +87,7 @@ int32_t refuse_program_keys(const struct workload *workload, json_object *progra
     if (name[strspn(name, DNS_LABEL_CHARACTERS)] || name[strlen(name) - 1] == '-')
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services",
                            "use lower-case letters, digits and inner hyphens",
-                           "\"%s\" is not a DNS label, which the name of a swarm service must be", name);
+                           "\"%s\" is not a valid DNS label, so it can't be the name of a swarm service", name);
     if (text_begins_with(name, "memories-"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",
                            "\"%s\" begins with memories-, which is reserved for the swarm's built-in services", name);
@@ -96,7 +97,7 @@ int32_t refuse_program_keys(const struct workload *workload, json_object *progra
 
     if (!workload->image && !json_get(program, CONTAINER))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "command"),
-                           "add workload.directory, or an image",
+                           "set `workload.directory`, or give the service an `image`",
                            "a swarm runs each program from an image, but service %s has no image and no directory to "
                            "build one from",
                            name);

@@ -220,9 +220,9 @@ static int32_t choose_user(const struct workload *workload, json_object *writer)
             first = program;
         if (!text_is_same(user, container_text(first, "user")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
-                               "give both services the same image_user",
-                               "services %s and %s share the files listed in workload.keep or the data directory "
-                               "%%d, which can have only one owner on a swarm",
+                               "give both services the same `image_user`",
+                               "services %s and %s run as different users but share files (workload.keep or the data "
+                               "directory %%d); on a swarm, these files can have only one owner",
                                program_name(first), program_name(program));
     }
 
@@ -250,7 +250,7 @@ static int32_t choose_working_dir(const struct workload *workload, json_object *
             first = program;
         if (!text_is_same(container_text(program, "working_dir"), container_text(first, "working_dir")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "working_dir"),
-                               "give both services the same working_dir, or write absolute paths in workload.keep",
+                               "give both services the same `working_dir`, or write absolute paths in workload.keep",
                                "a relative path listed in workload.keep would refer to different locations in the "
                                "services %s and %s",
                                program_name(first), program_name(program));
@@ -271,14 +271,16 @@ static int32_t check_data_of_archive(struct spec *spec, json_object *program)
     const char *user = container_text(program, "user");
     if (user && !is_root(user))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
-                           "instead of the data directory %d, use a directory that this user owns in the image, as "
-                           "in volumes: [\"data:/var/lib/app\"]",
-                           "with image_archive, %%d belongs to root on a swarm, and user %s can't write to it", user);
+                           "instead of the data directory %d, mount a volume at a directory that the service's user "
+                           "owns in the image, as in volumes: [\"data:/var/lib/app\"]",
+                           "on a swarm, the data directory %%d of a service with `image_archive` belongs to root, so "
+                           "user %s can't write to it",
+                           user);
 
     if (!user)
         spec_warn(spec,
-                  "with image_archive, %%d belongs to root; if the image of service %s has another USER, mount "
-                  "`volumes` at a directory that this user owns",
+                  "with `image_archive`, the data directory %%d belongs to root; if the image of service %s "
+                  "runs as another user, mount a volume at a directory that this user owns",
                   program_name(program));
     return MEMORIES_OK;
 }
@@ -292,7 +294,8 @@ static int32_t check_data_of_other_image(const struct workload *workload, json_o
 
     return plugin_fail(
         workload->spec->call, MEMORIES_INVALID, workload_key(workload->spec, program, "image"),
-        "instead of the data directory %d, use a path in the service's own volumes: [\"data:/var/lib/app\"]",
+        "instead of the data directory %d, use a path that the service lists under `volumes`, as in "
+        "volumes: [\"data:/var/lib/app\"]",
         "service %s has its own image and gets no data directory %%d on a swarm, so the files that it writes there "
         "would be lost",
         program_name(program));

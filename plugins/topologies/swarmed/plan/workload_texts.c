@@ -40,11 +40,13 @@ static int32_t check_specifier(const struct expansion *expansion, const char *at
 {
     struct memories_call *call = expansion->workload->spec->call;
     if (text_begins_with(at, "%" SPECIFIER_SECRET) || text_begins_with(at, "%%" SPECIFIER_SECRET))
-        return plugin_fail(call, MEMORIES_INVALID, expansion->where, "put the whole text into a secret",
+        return plugin_fail(call, MEMORIES_INVALID, expansion->where,
+                           "store the whole value in a secret, and refer to that secret instead",
                            "on a swarm, an escaped percent sign (%%%%) can't come right before {secret: or %%{secret:");
     if (at[1] == 'p' && !expansion->workload->is_recipe)
-        return plugin_fail(call, MEMORIES_INVALID, expansion->where, "write the path that the file has in the image",
-                           "%%p is the node's copy of workload.directory, which the containers of a swarm do not have");
+        return plugin_fail(call, MEMORIES_INVALID, expansion->where, "use the file's path inside the image instead",
+                           "the placeholder %%p stands for the node's copy of workload.directory, which the containers "
+                           "of a swarm can't access");
     if (at[1] == 'n')
         return plugin_fail(call, MEMORIES_INVALID, expansion->where, "use the variable MEMORIES_NODE_NAME",
                            "on a swarm, the node name placeholder %%n can be used only in an environment variable");
@@ -67,7 +69,7 @@ static int32_t add_value(const struct expansion *expansion, const char **at, str
         }
     }
     return plugin_fail(expansion->workload->spec->call, MEMORIES_INVALID, expansion->where,
-                       "write the site's domain, or the name of a service",
+                       "replace the placeholder with the site's domain or the name of a service",
                        "the placeholders %%r and %%{node1} stand for the address of one node, and a swarm has several");
 }
 

@@ -167,8 +167,8 @@ static int32_t wait_for_notes(struct swarm *swarm, const struct api_state *state
 {
     bool is_alone;
     int32_t code = swarm_ask_gossip(swarm, state->late, &is_alone);
-    const char *why =
-        is_alone ? "its Docker engine has not found the other nodes yet, and retries once a minute" : state->why_late;
+    const char *why = is_alone ? "the node's Docker engine has not found the other nodes yet, and retries once a minute"
+                               : state->why_late;
     const char *what = swarm_format(swarm, "waiting for the notes at " SERVER_API " on %s", state->late->name);
     swarm_wait_steadily(swarm, what, why);
     return code;

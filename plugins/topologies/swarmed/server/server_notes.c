@@ -26,7 +26,7 @@ static int32_t ask(struct swarm *swarm, const char *option, uint32_t timeout_ms,
     const char *const words[] = { SERVER_PROGRAM, "--data", SERVER_DATA, option, NULL };
     struct container container;
     int32_t code = notes_find_database(swarm, &container);
-    *run = (struct container_run){ .problem = "its task is not running" };
+    *run = (struct container_run){ .problem = "the service's task is not running" };
     return code || !container.node ? code : containers_run(swarm, &container, 1, words, timeout_ms, run);
 }
 
@@ -108,7 +108,8 @@ int32_t notes_take_copy(struct swarm *swarm, const struct container *task, int64
     if (code || *count >= 0)
         return code;
     return plugin_fail(swarm->call, MEMORIES_FAILED, task->node->name,
-                       "export the notes from that task, or free some disk space on its node and run the command again",
+                       "export the notes from the server's task on that node, or free some disk space on the node "
+                       "and run the command again",
                        SERVER_API " on %s can't copy its notes: %s", task->node->name,
                        run.problem ? run.problem : "the number of notes was not reported");
 }

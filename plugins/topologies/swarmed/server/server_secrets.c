@@ -28,11 +28,11 @@ static int32_t require_values(struct swarm *swarm, json_object *service)
             if (!strncmp(content, references[k], strlen(references[k])))
                 return plugin_fail(
                     swarm->call, MEMORIES_NOT_FOUND, json_get_string(service, "name"),
-                    plugin_format(swarm->call,
-                                  "copy secrets/%s from the state directory of the machine that created the "
-                                  "deployment",
-                                  swarm->deployment),
-                    "this machine does not have %s, which the %s", content,
+                    plugin_format(
+                        swarm->call,
+                        "copy secrets/%s from the state directory of the computer that created the deployment",
+                        swarm->deployment),
+                    "this computer does not have %s, which the %s", content,
                     service_is_gateway(service) ? "gateways need" : "server needs");
     }
     return MEMORIES_OK;

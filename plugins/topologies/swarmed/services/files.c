@@ -84,9 +84,11 @@ static int32_t read_source(struct swarm *swarm, const char *service, json_object
     *bytes = (size_t)count;
     if (count >= 0)
         return MEMORIES_OK;
-    return plugin_fail_errno(swarm->call, errno, service,
-                             "run memories update with a configuration that names the file",
-                             "can't read the stored copy of the source file for %s", json_get_string(file, "path"));
+    return plugin_fail_errno(
+        swarm->call, errno, service,
+        "run `memories update` with a configuration that lists the file, so that the file is stored "
+        "again",
+        "can't read the stored copy of the source file for %s", json_get_string(file, "path"));
 }
 
 /* ---- In a definition ---- */

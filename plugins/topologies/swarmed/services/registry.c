@@ -49,7 +49,7 @@ int32_t registry_plan(struct spec *spec)
         if (find_login(logins, server) != json_at(logins, i))
             return plugin_fail(spec->call, MEMORIES_INVALID,
                                plugin_format(spec->call, "config.registries[%zu].server", i),
-                               "give one login for each registry", "%s already has a login", server);
+                               "list each registry only once in config.registries", "%s already has a login", server);
     }
     json_each_while(json_get_array(spec->document, "services"), service, logins) {
         const char *server = spec->failed ? NULL : server_of(spec->call, json_get_string(service, "image"));
@@ -133,7 +133,8 @@ int32_t registry_try_login(struct swarm *swarm, json_object *listed, json_object
     if (code || !is_refusal(response, swarm_keep(swarm, http_problem(swarm->call, response))))
         return code;
     return plugin_fail(swarm->call, MEMORIES_FAILED, name,
-                       "correct the login in config.registries; --secret NAME=FILE gives the value of secret:NAME",
-                       "the registry %s refuses the login of %s", json_get_string(login, "server"),
+                       "correct the login in config.registries; if the password is written as secret:NAME, pass its "
+                       "value with --secret NAME=FILE",
+                       "the registry %s refuses the login of user %s", json_get_string(login, "server"),
                        json_get_string(login, "username"));
 }

@@ -149,15 +149,15 @@ static int32_t accept_job(struct swarm *swarm, json_object *history, const struc
     int32_t level = job->problem ? MEMORIES_LOG_WARNING : MEMORIES_LOG_INFO;
     if (job->problem)
         plugin_log(swarm->call, level,
-                   "the release command %s; continuing, because this version or a later one has already run "
-                   "successfully with this data",
+                   "the release command %s; continuing, because the release command of this version or a later "
+                   "one has already succeeded on the same data",
                    job->problem);
     return FIRST_FAILURE(release_job_log_output(swarm, job, level), release_job_remove(swarm, job));
 }
 
 static int32_t report_failure(struct swarm *swarm, const struct release_job *job)
 {
-    const char *hint = "fix the command or its migration, and try again";
+    const char *hint = "fix the release command or the migration that it runs, and try again";
     if (job->outcome == RELEASE_OVERDUE)
         hint = "check what the command has changed in the database; if the command needs more time, raise "
                "config.workload.release_timeout_s";

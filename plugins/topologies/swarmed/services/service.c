@@ -202,7 +202,8 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
         if (listed && !service_is_ours(swarm, listed))
             return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
                                "remove the existing service, or give the configured service another name",
-                               "the swarm has a service %s that does not belong to %s", name, swarm->deployment);
+                               "the swarm already has a service %s, which does not belong to the deployment %s", name,
+                               swarm->deployment);
         int32_t code = definition_make(swarm, service, &spec);
         if (code)
             return code;
@@ -506,8 +507,8 @@ static int32_t await_first_answer(struct swarm *swarm)
                                       json_get_int(json_get(service, "http"), "port", 0));
     const char *path = json_get_string(json_get(service, "http"), "check");
     return plugin_fail(swarm->call, MEMORIES_FAILED, name,
-                       "make the program listen on all addresses at the port in PORT, or set `port` to the image's "
-                       "port; if the program needs longer to start, raise workload.health.start_period_s",
+                       "make the program listen on all addresses at the port in the variable PORT, or set `port` to "
+                       "the image's port; if the program starts slowly, raise workload.health.start_period_s",
                        "after %lld s no task of service %s %s%s at its port %d", (long long)patience_ms / 1000, name,
                        path ? "passes the health check of " : "accepts connections", path ? path : "",
                        (int)json_get_int(port, "target", 0));
@@ -545,7 +546,7 @@ int32_t services_leave_network(struct swarm *swarm)
     int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
     if (code || swarm_removed(response))
         return code;
-    swarm_wait(swarm, "the services' previous network is still in use");
+    swarm_wait(swarm, "waiting to remove the services' previous Docker network, which is still in use");
     if (swarm_waits_for_ms(swarm) >= NETWORK_MS)
         swarm->waiting = NULL;
     return MEMORIES_OK;

@@ -323,7 +323,7 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
 
 static const char *failure_of(const struct tally *tally)
 {
-    return !tally->problem && tally->has_completed ? "its program exits (exit 0)" : tally->problem;
+    return !tally->problem && tally->has_completed ? "the task's program exits (exit 0)" : tally->problem;
 }
 
 /* A paused update continues only if the user asks for that, or if all tasks run: each attempt may cost one more
@@ -509,7 +509,7 @@ static const char *problem_of(struct swarm *swarm, const struct tally *tally)
         return swarm_format(swarm, "%s is down", tally->gone);
 
     bool is_paused = !strcmp(service_update_state(tally->listed), "paused");
-    return !tally->problem && is_paused ? "its update stopped at its first failure" : tally->problem;
+    return !tally->problem && is_paused ? "the service's update stopped at its first failure" : tally->problem;
 }
 
 static const char *judge_job(const struct tally *tally)

@@ -276,7 +276,8 @@ static json_object *list_archives(const struct swarm *swarm)
         const char *path = json_get_string(service, "image_archive");
         if (!path || image_archive_is_kept(service) || json_find(archives, "path", path))
             continue;
-        const char *why = plugin_format(swarm->call, "it contains the image %s", json_get_string(service, "image"));
+        const char *why =
+            plugin_format(swarm->call, "this archive contains the image %s", json_get_string(service, "image"));
         failed = !why || json_add_object(archives, JSON_TEXT("path", path), JSON_TEXT("why", why));
     }
     return failed ? NULL : STEAL(archives);

@@ -70,12 +70,12 @@ static int begin_copy(struct contents *contents, const struct tar_member *member
     size_t length = strcspn(member->name, "/"), all = strlen(member->name);
     all -= member->name[all - 1] == '/';
     if (member->kind != TAR_DIRECTORY || length_of(member->name, 2) < all)
-        return refuse(contents, "it contains a file that belongs to no volume");
+        return refuse(contents, "the archive contains a file that belongs to no volume");
     int written = snprintf(contents->prefix, sizeof contents->prefix, "%.*s/", (int)all, member->name);
     if (written < 0 || (size_t)written >= sizeof contents->prefix)
-        return refuse(contents, "it contains a volume whose name is too long");
+        return refuse(contents, "the archive contains a volume whose name is too long");
     if (json_get(contents->names, contents->prefix))
-        return refuse(contents, "it contains the same volume twice");
+        return refuse(contents, "the archive contains the same volume twice");
     int failed = json_set_bool(contents->names, contents->prefix, true);
     failed |= json_add_object(
         contents->copies, JSON_NEW("node", json_object_new_string_len(member->name, (int)length)),
@@ -89,13 +89,13 @@ int contents_add(struct contents *contents, const struct tar_member *member)
 {
     size_t length = strlen(contents->prefix);
     if (member->kind == TAR_CHARACTER_DEVICE || member->kind == TAR_BLOCK_DEVICE)
-        return refuse(contents, "it contains device files, which are not application data");
+        return refuse(contents, "the archive contains device files, which are not application data");
     if (!is_plain(member->name))
-        return refuse(contents, "it contains a file whose path points outside its volume");
+        return refuse(contents, "the archive contains a file whose path points outside its volume");
     bool is_inside = length && !strncmp(member->name, contents->prefix, length) && member->name[length];
     if (member->kind == TAR_HARD_LINK && (!is_inside || strncmp(member->link, contents->prefix, length) != 0 ||
                                           !member->link[length] || !is_plain(member->link)))
-        return refuse(contents, "it contains a link that points outside its volume");
+        return refuse(contents, "the archive contains a link that points outside its volume");
     if (!is_inside) {
         contents->prefix[0] = '\0';
         if (member->kind == TAR_DIRECTORY && length_of(member->name, 1) == strlen(member->name))

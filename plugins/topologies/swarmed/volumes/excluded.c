@@ -63,11 +63,11 @@ static int add_node(struct swarm *swarm, const struct swarm_node *node, json_obj
     if (!has_anonymous)
         return 0;
 
-    return json_add_object(json_ensure_array(document, "excluded_data"), JSON_TEXT("name", "anonymous volumes"),
-                           JSON_TEXT("node", node->name), JSON_BOOL("transient", true),
-                           JSON_TEXT("message",
-                                     "the files in an image's VOLUME are deleted with the task, unless `volumes` "
-                                     "lists that path"));
+    return json_add_object(
+        json_ensure_array(document, "excluded_data"), JSON_TEXT("name", "anonymous volumes"),
+        JSON_TEXT("node", node->name), JSON_BOOL("transient", true),
+        JSON_TEXT("message", "files in a directory that the image declares as VOLUME are deleted with the task, unless "
+                             "the service's `volumes` lists that directory"));
 }
 
 /* A service that is bound now may have left its data on such a node. */

@@ -88,7 +88,8 @@ static int32_t place_volume(const struct restore *restore, const char *volume, j
         return refuse_homeless(restore, volume, copies);
     if (placed < json_count(copies) && restore->tells)
         plugin_log(restore->call, MEMORIES_LOG_WARNING,
-                   "%zu of %zu copies of volume %s are skipped: the services do not run on the nodes of those copies",
+                   "%zu of %zu copies of volume %s are skipped: they come from nodes on which no service that "
+                   "uses the volume runs",
                    json_count(copies) - placed, json_count(copies), volume);
     return MEMORIES_OK;
 }

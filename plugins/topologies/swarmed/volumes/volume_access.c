@@ -156,7 +156,8 @@ int32_t volume_access_sweep(struct swarm *swarm)
     if (!code && !swarm->waiting)
         code = sweep(swarm, REMOVE_IMAGE);
     if (!code && swarm_waits_for_ms(swarm) >= SWEEP_MS) {
-        plugin_log(swarm->call, MEMORIES_LOG_WARNING, "the next backup tries again: %s", swarm->waiting);
+        plugin_log(swarm->call, MEMORIES_LOG_WARNING, "the next backup will retry this unfinished step: %s",
+                   swarm->waiting);
         swarm->waiting = NULL;
     }
     return code;

@@ -120,9 +120,13 @@ static const char *advise(const struct comparison *comparison, json_object *succ
     struct memories_call *call = comparison->swarm->call;
     const char *id = comparison->swarm->deployment;
     if (!successor)
-        return "to keep using the data, keep a volume of that name in a service on that node";
+        return "to keep using the data, list a volume with the same name in a service that runs on the node "
+               "that stores the data";
     if (!is_sure)
-        return plugin_format(call, "start the service first, so that its node is known: memories start %s", id);
+        return plugin_format(call,
+                             "start the service first, so that memories can determine which node it runs on: memories "
+                             "start %s",
+                             id);
     return plugin_format(call,
                          "to keep the data, bind the service to that node with placement: {node: %s}; to move the "
                          "data, bind the service to another node, and run memories backup, this update with "

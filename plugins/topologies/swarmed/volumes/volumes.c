@@ -159,7 +159,7 @@ static int32_t end_services(struct swarm *swarm, json_object *spared)
         batch_ask(&batch, swarm->manager, "DELETE", swarm_format(swarm, "/services/%s", json_get_string(listed, "ID")));
     }
     if (batch.count)
-        swarm_wait(swarm, "%zu service%s stop%s, so that nobody writes into volumes", batch.count,
+        swarm_wait(swarm, "%zu service%s stop%s, so that nothing writes to the volumes", batch.count,
                    batch.count == 1 ? "" : "s", batch.count == 1 ? "s" : "");
     return batch_send(&batch);
 }

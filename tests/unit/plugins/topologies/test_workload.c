@@ -117,8 +117,8 @@ static const struct {
     { DOCKERFILE ", keep: [a], image_user: shop, services: {web: {image_user: root}, mail: b}", SHIPMENT "/engine/user",
       "shop" },
     { "image_archive: 'bundle:1', port: 80, command: [b, '%d']", "/warnings/0",
-      "'with image_archive, %d belongs to root; if the image of service workload has another USER, mount `volumes` "
-      "at a directory that this user owns'" },
+      "'with `image_archive`, the data directory %d belongs to root; if the image of service workload runs as "
+      "another user, mount a volume at a directory that this user owns'" },
     { "image: a, image_user: shop, command: [b, '%d']", SHIPMENT "/engine/user", "shop" },
     { "image: a, disposable: [/a], volumes: ['db:/b:ro', '%c/d:/c'], files: [{path: '%c/d/a', content: b}]",
       SHIPMENT "/engine/services/0",
@@ -234,7 +234,7 @@ static const struct {
     { DOCKERFILE ", backup: {before: [a]}", "workload.backup", "write a dump" },
     { DOCKERFILE ", user: root", "workload.user", "image_user" },
     { DOCKERFILE ", packages: [{name: a}]", "workload.packages", "in the image" },
-    { DOCKERFILE ", services: {web: {restart: never}}", "workload.services.web.restart", "release or jobs" },
+    { DOCKERFILE ", services: {web: {restart: never}}", "workload.services.web.restart", "`release` or `jobs`" },
     { DOCKERFILE ", services: {web: {start_delay_ms: 5}}", "workload.services.web.start_delay_ms", "immediately" },
     { DOCKERFILE ", services: {web: {depends_on: [b]}, b: a}", "workload.services.web.depends_on", "retry" },
     { DOCKERFILE ", services: {web: {publish: ['127.0.0.1:1:1']}}", "workload.services.web.publish", "127.0.0.1" },
@@ -245,10 +245,10 @@ static const struct {
     { DOCKERFILE ", ports: [2377]", "workload.services.web", "the Docker engines" },
     { DOCKERFILE ", ports: [8437]", "workload", "port 8437" },
     { DOCKERFILE ", ports: [80], health: {port: 81}", "workload.health.port", "which is 80" },
-    { DOCKERFILE ", command: ['%p/a']", "workload.command", "in the image" },
+    { DOCKERFILE ", command: ['%p/a']", "workload.command", "inside the image" },
     { DOCKERFILE ", command: [a, '%n']", "workload.command", "MEMORIES_NODE_NAME" },
     { DOCKERFILE ", environment: {A: '%r'}", "workload.services.web.environment.A", "domain" },
-    { DOCKERFILE ", environment: {A: '%%{secret:a}'}", "workload.services.web.environment.A", "whole text" },
+    { DOCKERFILE ", environment: {A: '%%{secret:a}'}", "workload.services.web.environment.A", "whole value" },
     { DOCKERFILE ", entrypoint: []", "workload.services.web.command", "nothing to run" },
     { DOCKERFILE ", files: [{path: '%d/a', content: b}]", "workload.files", "below %c" },
     { "image: a, volumes: ['%c/a:/a']", "workload.services.web.volumes", "workload.files" },
@@ -265,7 +265,7 @@ static const struct {
     { "services: {db: {image: a}}, environment: {A: '%d'}", "workload.services.db.image", "volumes:" },
     { "image: a, keep: [uploads]", "workload.keep", "volumes:" },
     { "image: a, directory: 'bundle:1'", "workload.directory", "a prebuilt image" },
-    { "command: [sleep, '9']", "workload.command", "add workload.directory" },
+    { "command: [sleep, '9']", "workload.command", "set `workload.directory`" },
 };
 
 static void check_refusal(struct memories_call *call, const char *key, const char *part)

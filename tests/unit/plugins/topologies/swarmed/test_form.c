@@ -293,8 +293,8 @@ START_TEST(an_engine_that_is_too_old_is_an_error)
     swarmed_open(1, 1, NO_SERVICES);
     fake_engine("worker-1")->api = _i ? NULL : "1.40";
     expect_error(MEMORIES_UNSUPPORTED, "worker-1",
-                 _i ? "worker-1: its Docker engine has the API version (none), but 1.41 is required"
-                    : "worker-1: its Docker engine has the API version 1.40, but 1.41 is required",
+                 _i ? "worker-1: the node's Docker engine has the API version (none), but 1.41 is required"
+                    : "worker-1: the node's Docker engine has the API version 1.40, but 1.41 is required",
                  "install docker.io 20.10 or newer on that node");
     expect_log("");
 }
@@ -933,9 +933,10 @@ START_TEST(somebody_elses_service_is_not_touched)
     swarmed_until_done(swarmed->converge, 2);
     expect_log("");
     swarmed_plan(1, 1, ONE_SERVICE);
-    expect_error(MEMORIES_CONFLICT, "web",
-                 "the swarm has a service web that does not belong to swarmed-local-20260225-123456",
-                 "remove the existing service, or give the configured service another name");
+    expect_error(
+        MEMORIES_CONFLICT, "web",
+        "the swarm already has a service web, which does not belong to the deployment swarmed-local-20260225-123456",
+        "remove the existing service, or give the configured service another name");
     expect_log("");
 }
 END_TEST
@@ -1014,7 +1015,7 @@ END_TEST
 /* Somebody's own container may be in it for good. */
 START_TEST(a_former_network_that_is_in_use_is_left_in_the_end)
 {
-    static const char used[] = "the services' previous network is still in use";
+    static const char used[] = "waiting to remove the services' previous Docker network, which is still in use";
     swarmed_open_formed(1, 1, ONE_SERVICE);
     swarmed_plan(1, 1, ENCRYPTED);
     expect_step("1 service is being created", "network memories-encrypted\nupdate web\n");

@@ -60,7 +60,7 @@ START_TEST(a_key_that_this_machine_lacks_replaces_no_task)
     swarmed_open_formed(1, 1, "");
     swarmed_certificate = NULL;
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_NOT_FOUND)->message,
-                     "this machine does not have secret:gateway/pem, which the server needs");
+                     "this computer does not have secret:gateway/pem, which the server needs");
     ck_assert_str_eq(fake_swarm_log(), "");
 }
 END_TEST
@@ -262,7 +262,8 @@ START_TEST(an_engine_without_gossip_is_named_as_the_cause)
     swarmed_open_formed(1, 2, "");
     fake_server.state = "waiting: no route";
     fake_swarm.is_split = true;
-    expect_in(swarmed_waits(swarmed->converge), "on manager-1: its Docker engine has not found the other nodes yet");
+    expect_in(swarmed_waits(swarmed->converge),
+              "on manager-1: the node's Docker engine has not found the other nodes yet");
 }
 END_TEST
 

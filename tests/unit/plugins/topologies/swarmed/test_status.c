@@ -148,7 +148,7 @@ static const struct {
     { "an engine hangs", engine_hangs, "degraded", "4 of 5 nodes are healthy; worker-1: it is down: heartbeat failure",
       "manager-1", "leader manager manager worker worker", "running", 2 },
     { "an engine has left", engine_left, "degraded",
-      "4 of 5 nodes are healthy; worker-1: the swarm state of its Docker engine is inactive", "manager-1",
+      "4 of 5 nodes are healthy; worker-1: the node's Docker engine reports the swarm state inactive", "manager-1",
       "leader manager manager worker worker", "running", 2 },
     { "the swarm has another entry", worker_is_unknown, "degraded",
       "4 of 5 nodes are healthy; worker-1: the node is not in the swarm's node list", "manager-1",
@@ -307,8 +307,8 @@ START_TEST(a_node_with_another_host_name_is_found_and_told)
     json_object *status = swarmed_call(swarmed->status);
     ck_assert_str_eq(json_get_string(status, "status"), "running");
     ck_assert_str_eq(json_string_at(json_get_array(status, "warnings"), 0),
-                     "worker-2 has the host name \"two.internal\", so no service can be bound to the node; prevent "
-                     "its machine image from changing the host name, and restart the node");
+                     "node worker-2 has the host name \"two.internal\" instead of its node name, so no service can "
+                     "be bound to it; prevent the machine image from changing the host name, and restart the node");
     swarmed_until_done(swarmed->converge, 5);
     rename_host("worker-1", "one.internal");
     ck_assert_ptr_nonnull(strstr(swarmed_waits(swarmed->converge), "web waits: worker-1 has the host name \"one."));
@@ -435,7 +435,7 @@ START_TEST(a_service_tells_that_its_update_has_stopped)
     ck_assert(!json_set_string(json_set_new_object(fake_service("web"), "UpdateStatus"), "State", "paused"));
     json_object *service = json_at(json_get_array(swarmed_call(swarmed->status), "services"), 0);
     ck_assert_str_eq(json_get_string(service, "status"), "degraded (0 of 5)");
-    ck_assert_str_eq(json_get_string(service, "message"), "its update stopped at its first failure");
+    ck_assert_str_eq(json_get_string(service, "message"), "the service's update stopped at its first failure");
 }
 END_TEST
 

@@ -32,7 +32,7 @@ START_TEST(services_with_volumes_end_and_come_back)
 {
     swarmed_open_formed(1, 2, "'services':[" DB(ON("worker-2")) "," CACHE "," WEB "]");
     swarmed_set_request("{'release_data':true}");
-    ck_assert_str_eq(swarmed_waits(swarmed->converge), "2 services stop, so that nobody writes into volumes");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge), "2 services stop, so that nothing writes to the volumes");
     ck_assert_str_eq(fake_swarm_log(), "remove db, remove cache\n");
     fake_swarm_pass();
     ck_assert_ptr_nonnull(fake_service("web"));
@@ -229,17 +229,18 @@ static const struct {
     { of_worker_9, 0, "" }, /* the only one, and there is one place for it */
     { of_two_others, MEMORIES_CONFLICT,
       "the backup contains volume data from 2 nodes, such as worker-8, but the services need the volume" },
-    { of_all, 0, "1 of 3 copies of volume cache are skipped: the services do not run on the nodes of those copies" },
+    { of_all, 0,
+      "1 of 3 copies of volume cache are skipped: they come from nodes on which no service that uses the volume runs" },
     { of_nobody, MEMORIES_CONFLICT, "no configured service uses any of the backup's volumes" },
     { none, 0, "" },
-    { parent, MEMORIES_INVALID, REFUSED "it contains a file whose path points outside its volume" },
-    { absolute, MEMORIES_INVALID, REFUSED "it contains a file whose path points outside its volume" },
-    { stray, MEMORIES_INVALID, REFUSED "it contains a file that belongs to no volume" },
-    { volume_is_a_link, MEMORIES_INVALID, REFUSED "it contains a file that belongs to no volume" },
-    { link_out, MEMORIES_INVALID, REFUSED "it contains a link that points outside its volume" },
-    { device, MEMORIES_INVALID, REFUSED "it contains device files, which are not application data" },
-    { twice, MEMORIES_INVALID, REFUSED "it contains the same volume twice" },
-    { file_beside_volumes, MEMORIES_INVALID, REFUSED "it contains a file that belongs to no volume" },
+    { parent, MEMORIES_INVALID, REFUSED "the archive contains a file whose path points outside its volume" },
+    { absolute, MEMORIES_INVALID, REFUSED "the archive contains a file whose path points outside its volume" },
+    { stray, MEMORIES_INVALID, REFUSED "the archive contains a file that belongs to no volume" },
+    { volume_is_a_link, MEMORIES_INVALID, REFUSED "the archive contains a file that belongs to no volume" },
+    { link_out, MEMORIES_INVALID, REFUSED "the archive contains a link that points outside its volume" },
+    { device, MEMORIES_INVALID, REFUSED "the archive contains device files, which are not application data" },
+    { twice, MEMORIES_INVALID, REFUSED "the archive contains the same volume twice" },
+    { file_beside_volumes, MEMORIES_INVALID, REFUSED "the archive contains a file that belongs to no volume" },
 };
 
 START_TEST(each_volume_has_its_place_or_is_refused)
