@@ -273,7 +273,8 @@ def plugin_page(plugin: Plugin, reference: Reference, title_line: str) -> str:
     introduction = (
         f"A configuration with `{kind}: {name}` accepts the following keys below `config`, in addition to the keys "
         f"of every deployment in `{MAIN_PAGE}`(5). The page `{plugin.folder.parent.name}/{name}.md` of the manual "
-        f"explains how to use this {kind}. To print the keys as a JSON Schema, name a topology and a provider:")
+        f"explains how to use this {kind}. To print the keys as a JSON Schema, run `memories schema` with the names "
+        "of a topology and a provider:")
     return "\n".join([
         NOTICE, title_line.replace(MAIN_PAGE.upper(), roff.escape(reference.page.upper())),
         LAYOUT, ".SH NAME", roff.escape(f"{reference.page} - configuration keys of the {kind} {name}"),

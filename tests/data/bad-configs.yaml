@@ -188,7 +188,7 @@ cases:
         manager_specs: {vm_size: x}
     expect:
       - 'x.yaml:1: config.node_specs: expected a list, found a mapping'
-      - '  The members of the cluster. Each entry has an `id`, and may contain machine keys that override those of `config`. Without this key, the cluster has `consensus.min_nodes` members named node1, node2 and so on'
+      - '  The members of the etcd cluster. Each entry has an `id`, and may contain machine settings, such as `instance_type` or `zone`, that override the same keys directly below `config`. Without this key, the cluster has `consensus.min_nodes` members named node1, node2 and so on'
   - name: 'type: text for a list'
     topology: standalone
     text: |
@@ -307,7 +307,7 @@ cases:
       consensus: {max_nodes: 9}
     expect:
       - 'x.yaml:1: config.consensus.max_nodes: must be at most 7, found 9'
-      - '  The maximum number of members. The default is 7'
+      - '  The maximum number of members in the etcd cluster. The default is 7'
   - name: 'range: a port beyond the last'
     topology: consensus
     text: |
@@ -504,7 +504,7 @@ cases:
         - machine_type: n2-standard-2
     expect:
       - 'x.yaml:3: config.node_specs[1]: the key `id` is missing'
-      - '  The name of the member''s node. It must be a DNS label; for example "node1"'
+      - '  The name of the member''s node. It must be a DNS label (lowercase letters, digits and hyphens); for example "node1"'
   - name: 'missing: parts of a rule'
     topology: standalone
     text: |
@@ -808,7 +808,7 @@ cases:
       - 'x.yaml:5: config.services[0].ports[0]: expected a mapping, found "80:8080"'
       - '  for example {"published":8080,"target":80}'
       - 'x.yaml:6: config.services[0].env: expected a mapping, found a list'
-      - '  The environment variables of the service. Values are passed exactly as written, including `{{ }}`. Each task also receives MEMORIES_NODE_NAME; for example {"LOG_LEVEL":"info"}'
+      - '  The environment variables of the service. Docker''s `{{ }}` templates in the values are not expanded, but passed as written. Each container also receives the name of its node in the variable MEMORIES_NODE_NAME; for example {"LOG_LEVEL":"info"}'
   - name: 'all at once'
     topology: consensus
     text: |
@@ -830,7 +830,7 @@ cases:
       - 'x.yaml:4: config.node_specs[0].zone: expected a string, found a list'
       - '  The availability zone in which the nodes are created, within the cloud region. On Azure, the zones are "1", "2" and "3". By default, the nodes of each role (such as the managers or the workers of a Docker swarm) are spread over three zones that offer the machine type; for example "us-west-2a"'
       - 'x.yaml:5: config.node_specs[1]: the key `id` is missing'
-      - '  The name of the member''s node. It must be a DNS label; for example "node1"'
+      - '  The name of the member''s node. It must be a DNS label (lowercase letters, digits and hyphens); for example "node1"'
       - 'x.yaml:10: config.network.subnets.privat: `privat` is not a known key'
       - '  did you mean `private`?'
       - 'x.yaml:12: config.logging.level: expected "debug", "info", "warning" or "error", found "loud"'
