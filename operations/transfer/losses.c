@@ -61,7 +61,7 @@ static int note_changed_token(const char *title, json_object *before, json_objec
     if (!after || text_equals(had, gets))
         return 0;
 
-    AUTO_FREE char *text = text_format("%s keeps its value, but gets %s instead of %s", title, gets, had);
+    AUTO_FREE char *text = text_format("%s keeps its value, but will grant %s instead of %s", title, gets, had);
     return notes_warn(notes, "config.server.gateway.tokens", text);
 }
 
@@ -165,8 +165,8 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
                   "data that was written since the check at the start of the migration can't be transferred to the "
                   "new deployment");
         error_cause(error, "the new deployment would lack %s", json_object_get_string(text));
-        error_hint(error, "add a location for that data to the configuration, or run the command again: its initial "
-                          "check then lists the data that would be lost");
+        error_hint(error, "add a location for the newly written data to the configuration, or run the command again to "
+                          "list the data that would be lost");
         return MEMORIES_CONFLICT;
     }
     return 0;
@@ -182,9 +182,9 @@ static int note_home(struct transfer_side from, struct transfer_side to, json_ob
         json_get(json_get(workload, "environment"), "HOME"))
         return 0;
 
-    return notes_warn(
-        notes, "config.workload.environment",
-        "HOME was %d, and is /tmp on a swarm; if the programs keep files in their home, set HOME: \"%d\"");
+    return notes_warn(notes, "config.workload.environment",
+                      "the variable HOME was the data directory (%d), but is /tmp on a swarm; if the programs keep "
+                      "files in their home directory, set HOME: \"%d\"");
 }
 
 int transfer_note_changes(struct transfer_side from, struct transfer_side to, bool is_new, json_object *notes)

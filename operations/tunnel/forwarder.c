@@ -79,7 +79,8 @@ static int run_program(const struct forwarder *forwarder, int file, int listener
     struct child_result result;
     int number = child_run(&child, &result);
     if (number)
-        return error_set_errno(error, number, "can't start %s, of the package memories-provider-ssh", program);
+        return error_set_errno(error, number, "can't start %s, which is part of the package memories-provider-ssh",
+                               program);
     if (result.end != CHILD_WELL)
         return error_set(error, MEMORIES_FAILED, "%s failed (%s): %s", program, result.how, child_first_line(&result));
     return 0;

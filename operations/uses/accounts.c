@@ -49,8 +49,8 @@ int uses_refuse_deletion(struct session *used, memories_error **error)
 
     if (!rule_applies(record_spec(used->record), RULE_PROTECT_USED_DATABASE)) {
         session_printf(used, MEMORIES_EVENT_WARNING, "uses",
-                       "%s uses %s, and loses the data that it stores there (with `defaults: \"1.1\"` the deletion "
-                       "is refused)",
+                       "%s uses %s, and loses the data that it stores there when that deployment is deleted "
+                       "(`defaults: \"1.1\"` would refuse the deletion)",
                        name, uses_name_of(used->record));
         return 0;
     }

@@ -155,7 +155,9 @@ static int change_account(struct session *other, const struct pass *pass, memori
     if (record_has_goal(other->record, "running") && uses_tell_topology(other, spec, pass->user, error))
         return MEMORIES_FAILED;
     if (!pass->account && !is_shared(spec, previous))
-        session_printf(other, MEMORIES_EVENT_WARNING, "note", "the data of %s stays in %s, see: memories action %s",
+        session_printf(other, MEMORIES_EVENT_WARNING, "note",
+                       "the data of %s stays in the deployment %s; to list the available actions, run: memories "
+                       "action %s",
                        pass->user, uses_name_of(other->record), uses_name_of(other->record));
     return session_update(other, STEAL(changes), error);
 }
@@ -236,7 +238,7 @@ static int refuse(const char *id, const memories_error *problem, memories_error 
     error_set(error, MEMORIES_FAILED, "can't allow this deployment to access %s", id);
     error_where(error, "config.uses");
     error_cause(error, "%s", memories_error_message(problem));
-    error_hint(error, "try again when `memories status %s` reports that it is running", id);
+    error_hint(error, "try again when `memories status %s` reports that the deployment is running", id);
     return MEMORIES_FAILED;
 }
 

@@ -54,14 +54,16 @@ static int check_usable(const struct reading *reading, const struct session *oth
     if (json_says(reading->blueprint->request, "deployment", other->id))
         return refuse(MEMORIES_INVALID, name, "a deployment can't use itself", "remove it from `uses`", error);
     if (is_namesake(reading->blueprint, other, name))
-        return refuse(
-            MEMORIES_CONFLICT, name, "on this computer, that name refers to another deployment, which is not shared",
-            "if you mean the unshared deployment, share it with `memories state push`, or specify its id", error);
+        return refuse(MEMORIES_CONFLICT, name,
+                      "on this computer, the name in `uses` refers to another deployment, which is not shared",
+                      "if you mean the unshared deployment, share it with `memories state push`, or specify its id",
+                      error);
     if (blueprint_is_on_this_machine(other->provider) && !blueprint_is_on_this_machine(reading->provider))
-        return refuse(MEMORIES_INVALID, name, "that deployment's nodes are only reachable from this machine",
+        return refuse(MEMORIES_INVALID, name,
+                      "the nodes of the deployment in `uses` are only reachable from this machine",
                       "deploy both deployments with the same provider", error);
     if (!record_has_goal(other->record, "running"))
-        return refuse(MEMORIES_CONFLICT, name, "that deployment is not running",
+        return refuse(MEMORIES_CONFLICT, name, "the deployment in `uses` is not running",
                       "start a stopped deployment with `memories start`", error);
     return 0;
 }
@@ -69,7 +71,7 @@ static int check_usable(const struct reading *reading, const struct session *oth
 static int add_variables(json_object *all, json_object *variables, const char *name, memories_error **error)
 {
     if (!json_first_entry(variables))
-        return refuse(MEMORIES_INVALID, name, "that deployment provides no environment variables for clients",
+        return refuse(MEMORIES_INVALID, name, "the deployment in `uses` provides no environment variables for clients",
                       "connect to the addresses that `memories status` prints; with `provider: local`, also set "
                       "network.join",
                       error);
@@ -167,7 +169,8 @@ static int read_one(const struct reading *reading, json_object *entry, memories_
     if (!variables || add_variables(json_ensure_object(reading->used, "environment"), variables, name, error))
         return MEMORIES_FAILED;
     if (json_get(entry, "database") && !json_get(document, "account"))
-        return refuse(MEMORIES_INVALID, name, "that deployment has no databases", "remove the key `database`", error);
+        return refuse(MEMORIES_INVALID, name, "the deployment in `uses` has no databases", "remove the key `database`",
+                      error);
     const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, error);
     if (!authority)
         return MEMORIES_FAILED;

@@ -103,7 +103,8 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
         return plugin_fail(
             spec->call, MEMORIES_INVALID, "config.server.gateway.first_token",
             "add a token to config.server.gateway.tokens, such as {name: second, right: write, space: \"*\"}",
-            "without the default first token, the server would have no token that clients can use");
+            "with `first_token` disabled and no other token configured, the server would have no token "
+            "that clients can use");
     describe_program(spec);
     if (has_first)
         grant(plan, SERVER_FIRST_TOKEN, "write", "*", NULL);

@@ -6,7 +6,7 @@
 
 #define PLACE "%c/worker/"
 #define PROGRAM_HINT \
-    "set the model's key `program` to a directory with a release of llama.cpp, or with its conda-forge environment"
+    "set the model's key `program` to a directory with a llama.cpp release, or to a conda-forge llama.cpp environment"
 #define SYSTEM_PATH "/usr/local/bin:/usr/bin:/bin"
 
 /* What is being added to one bootstrap. */

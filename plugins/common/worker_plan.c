@@ -89,14 +89,15 @@ static int32_t check_map(const struct entry *entry)
     if (!code && json_get(entry->keys, "path"))
         code = REFUSE_KEYS(entry, "a source with a url", "allow_addresses", "authority", "refresh_s");
     return code ? code
-                : REFUSE_KEYS(entry, "a source of the kind stac", "preset", "collection", "assets_from", "measures",
+                : REFUSE_KEYS(entry, "a source of the kind `stac`", "preset", "collection", "assets_from", "measures",
                               "mask", "scale", "offset", "nodata", "cloud_cover_max", "timeout_s");
 }
 
 static int32_t check_catalogue(const struct entry *entry)
 {
-    int32_t code = FIRST_FAILURE(REFUSE_KEYS(entry, "a source of the kind vector", "path", "layer", "crs", "refresh_s"),
-                                 require_key(entry, "url", "give the address of the catalogue's STAC API"));
+    int32_t code =
+        FIRST_FAILURE(REFUSE_KEYS(entry, "a source of the kind `vector`", "path", "layer", "crs", "refresh_s"),
+                      require_key(entry, "url", "give the address of the catalogue's STAC API"));
     if (code || json_get(entry->keys, "preset"))
         return code;
     code = require_key(entry, "collection", "set `collection` to a collection of the STAC catalogue, or set `preset`");

@@ -32,7 +32,10 @@ void image_keep(struct project *project, const char *file, const char *path)
     bool looks_like_file = strchr(syntax_last_name(path) + 1, '.') && !rules_match(project, path, "{file_name}");
     json_object *keep = json_ensure_array(project->workload, "keep");
     project->no_memory |= json_add_format(keep, "%s%s", path, looks_like_file ? "/" : "") != 0;
-    project_say(project, file, "the image declares %s, so that path is in `keep` and in backups", path);
+    project_say(project, file,
+                "the application seems to store data in %s, so that path is added to `keep` and included in "
+                "backups",
+                path);
 }
 
 /* ---- Processes ---- */
@@ -51,7 +54,7 @@ static void add_procfile(struct project *project, const struct declared *declare
         if (strcmp(name, "web") ? has_processes : has_command)
             continue;
         image_add_process(project, name, command);
-        project_say(project, "Procfile", "%s is a service in the image", name);
+        project_say(project, "Procfile", "the process %s runs as a service from the image", name);
     }
 
     const char *release = json_get_string(declared->processes, "release");

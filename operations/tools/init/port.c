@@ -45,7 +45,7 @@ static void set_port(struct project *project, const char *file, json_object *can
 
     project->no_memory |= json_set_int(project->workload, "port", number) != 0;
     if (json_count(candidates) == 1)
-        project_say(project, file, "web listens on port %s", port);
+        project_say(project, file, "the service `web` listens on port %s", port);
     else
         project_say(project, file, "port %s is a guess, because the site may listen on any of %s", port,
                     syntax_join(project, candidates, ", ", SIZE_MAX));

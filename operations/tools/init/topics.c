@@ -39,8 +39,9 @@ static const struct {
     [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so they have a default or no value; setting one may "
                                    "enable a feature. \"secret:NAME\" generates a random value, so for a value that "
                                    "a third party issues, also deploy with --secret NAME=FILE" },
-    [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another format, such "
-                                     "as a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
+    [TOPIC_KEY_FORM] = { "key form",
+                         "these secret keys are generated as 32 random letters and digits; if a key needs another "
+                         "format, such as a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
     [TOPIC_ACCESS] = { "access", "the site is public as soon as it is deployed; register the first account at once, "
                                  "replace default passwords, and restrict open access" },
     [TOPIC_ADDRESS] = { "address", "the names of these settings suggest that they hold the site's public address; "

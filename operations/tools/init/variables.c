@@ -426,7 +426,8 @@ static bool decide_store(const struct variable *variable)
         return false;
 
     project_set_variable(project, name, value, strchr(value, '%') ? UNUSED_VALUE : value);
-    project_say(project, variable->file, "%s is set for the node's database", name);
+    project_say(project, variable->file, "the variable %s is set so that the application uses the database on the node",
+                name);
     return true;
 }
 

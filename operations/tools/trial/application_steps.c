@@ -34,7 +34,7 @@ int trial_visit(struct trial *trial, char **text, memories_error **error)
         return error_set(error, MEMORIES_FAILED, "the number of rows in the database is %" PRId64 ", not %" PRId64,
                          trial->rows, expected);
     return trial_saw(text, error, "an HTTPS request to the application has written row %" PRId64 "%s", expected,
-                     expected > 1 ? ", and counted the earlier ones" : "");
+                     expected > 1 ? ", and counted the earlier rows" : "");
 }
 
 /* As `memories run`, for a line of sh that prints a number. */
@@ -117,5 +117,8 @@ int trial_restore(struct trial *trial, char **text, memories_error **error)
     trial->rows = trial->backup.rows;
     AUTO_FREE char *visited = NULL;
     int failed = trial_visit(trial, &visited, error);
-    return failed ? failed : trial_saw(text, error, "the database has the rows of the backup, and no later ones");
+    return failed ? failed
+                  : trial_saw(text, error,
+                              "the restored database has the rows of the backup, and none that were written after the "
+                              "backup");
 }

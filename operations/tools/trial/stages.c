@@ -150,7 +150,7 @@ const struct stage trial_stages[TRIAL_STAGES] = {
     },
     {
         .name = "postgres",
-        .summary = "PostgreSQL on three nodes, and the Django example, which uses it",
+        .summary = "PostgreSQL on three nodes, and the Django example as its client",
         .deployments = { { .topology = "postgres" },
                          { .topology = "standalone",
                            .example = "django",

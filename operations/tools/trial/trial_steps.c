@@ -209,7 +209,7 @@ int trial_deploy(struct trial *trial, char **text, memories_error **error)
         return error_no_memory(error);
     if (!deployment)
         return error_move(error, STEAL(problem));
-    return trial_saw(text, error, "the deployment works, although %zu response%s dropped on purpose", lost,
+    return trial_saw(text, error, "the deployment works, although %zu API response%s dropped on purpose", lost,
                      lost == 1 ? " was" : "s were");
 }
 
@@ -218,7 +218,8 @@ int trial_marks(struct trial *trial, char **text, memories_error **error)
     size_t marked;
     int failed = await_marks(trial, &marked, error);
     return failed ? failed
-                  : trial_saw(text, error, "%zu resource%s found by tags, once each", marked, marked == 1 ? "" : "s");
+                  : trial_saw(text, error, "a search by tags found %zu resource%s, without duplicates", marked,
+                              marked == 1 ? "" : "s");
 }
 
 int trial_stop(struct trial *trial, char **text, memories_error **error)
@@ -343,7 +344,7 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
         return MEMORIES_FAILED;
     if (json_count(json_get_array(plan, "operations")))
         return error_set(error, MEMORIES_FAILED,
-                         "the recovered deployment differs from the deployed one: an update would %s %s",
+                         "the recovered deployment differs from the original deployment: an update would %s %s",
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "operation"),
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "key"));
     return trial_saw(text, error, "the deployment was recovered without its stored state, and is unchanged");

@@ -23,7 +23,8 @@ static int32_t check_parameter(struct memories_call *call, const char *name, con
                            "\"%s\" is not a valid PostgreSQL parameter name", name);
     if (word && strstr(reserved_parameters, word))
         return plugin_fail(call, MEMORIES_INVALID, where, "remove the parameter",
-                           "%s can't be set: access, replication or durability depend on it", name);
+                           "the parameter %s can't be set: access, replication or durability depend on its value",
+                           name);
     if (value && strpbrk(value, "\r\n"))
         return plugin_fail(call, MEMORIES_INVALID, where, "write the value on one line", "the value has a line break");
     return word ? MEMORIES_OK : plugin_no_memory(call);

@@ -88,8 +88,8 @@ static int32_t foresee(const struct postgresql_node *node, int version, int want
                   call, "PostgreSQL %d -> %d: writes pause for about %" PRId64 " s, while %" PRId64 " MiB are copied",
                   version, wanted, seconds * copies, size_mib)
             : plugin_format(call,
-                            "PostgreSQL -> %d: writes pause while the data of an older version is copied; the duration "
-                            "is unknown, because no node reports the size of the data",
+                            "upgrade to PostgreSQL %d: writes pause while the data of an older version is copied; the "
+                            "duration is unknown, because no node reports the size of the data",
                             wanted);
     return tell(answer, "postgres.version", text) ? plugin_no_memory(call) : MEMORIES_OK;
 }
@@ -137,8 +137,8 @@ static int32_t add_unchecked(const struct postgresql_node *node, const char *pro
 {
     const char *message =
         plugin_format(node->call,
-                      "could not check for databases that allow no connections, or for the requirements of a "
-                      "restore: %s",
+                      "could not check whether any database refuses connections (a backup omits such databases), "
+                      "or what a restore would require: %s",
                       problem);
     json_object *entry = json_add_new_object(json_ensure_array(status, "excluded_data"));
     int failed = json_set_string(entry, "name", "databases that allow no connections");

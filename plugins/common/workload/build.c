@@ -86,7 +86,8 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
     if (build_dockerfile(workload) && (json_get(asked, "language") || command || json_get(asked, "tools") ||
                                        json_get(asked, "inputs") || json_get(workload, "static")))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
-                           "remove these keys, and put the equivalent build steps in the Dockerfile",
+                           "remove the keys that conflict with `dockerfile`, and put the equivalent build steps in the "
+                           "Dockerfile",
                            "`dockerfile` can't be combined with `language`, `tools`, `command`, `inputs` or "
                            "`workload.static`");
     if (json_get(asked, "target") && !build_dockerfile(workload))

@@ -26,7 +26,7 @@ static const struct field {
     [DAY] = { "days", "a day of the month", 1, 31, "", "write 1 to 31" },
     [MONTH] = { "months", "a month", 1, 12, "janfebmaraprmayjunjulaugsepoctnovdec", "write 1 to 12, or jan to dec" },
     [WEEKDAY] = { "weekdays", "a day of the week", 0, 7, "sunmontuewedthufrisat",
-                  "write 0 to 7, both of which are Sunday, or sun to sat" },
+                  "write 0 to 7 (0 and 7 both mean Sunday), or sun to sat" },
 };
 
 struct reader {

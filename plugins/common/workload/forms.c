@@ -83,7 +83,7 @@ static int32_t read_port(struct spec *spec, const char *typed, int *port)
     long number = strtol(typed, &end, 10);
     if (*end || number < 1 || number > UINT16_MAX)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
-                           "remove PORT, or list the port in config.workload.ports",
+                           "remove the variable PORT, or list the port in config.workload.ports",
                            "expected a number from 1 to 65535 in the variable PORT");
     *port = (int)number;
     return MEMORIES_OK;

@@ -22,9 +22,9 @@ int32_t static_site_expand(struct spec *spec, json_object *workload)
     if (json_get(workload, "command") || json_get_array(workload, "services") ||
         json_get(json_get(workload, "services"), WEB))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
-                           "remove either `static` or the conflicting key; to run other programs too, write `services` "
-                           "as a mapping, with names other than `web`",
-                           "this key defines the service " WEB
+                           "remove either `static` or the key that conflicts with it; to run other programs beside the "
+                           "static site, write `services` as a mapping, with names other than `web`",
+                           "the key `static` defines the service " WEB
                            ", but the workload already has a command, a list of services or a service of "
                            "that name");
     json_object *service = json_set_new_object(json_ensure_object(workload, "services"), WEB);

@@ -111,7 +111,9 @@ int32_t workload_read_health_host(struct spec *spec, json_object *workload, cons
 
     int32_t code = site_name_read(spec->call, typed, where, host);
     if (!code && **host == '*')
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "write a host name that the wildcard matches",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                           "write a specific host name instead of the wildcard, such as www.example.com for "
+                           "*.example.com",
                            "a wildcard can't be used as a Host header");
     return code;
 }

@@ -149,9 +149,11 @@ refused() {
     aws_is "$changes" '[]'
 }
 refused 'load_balancer: true, public_ip: false' "$nodes" "a public load balancer needs public subnets"
-refused 'load_balancer: true' "$public" "add subnet_ids of that VPC"
-refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets balancer/subnet/us-west-2a)]" "nodes may be placed in us-west-2b"
-refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets subnet/)]" "two of the subnets are in us-west-2a"
+refused 'load_balancer: true' "$public" "with subnets of the load balancer's VPC"
+refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets balancer/subnet/us-west-2a)]" \
+    "nodes may be placed in the zone us-west-2b"
+refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets subnet/)]" \
+    "subnets are in the same zone, us-west-2a"
 refused 'load_balancer: true, cidr: 10.0.0.0/27' 'zone: us-west-2a' \
     "the network has no free /28 block for the load balancer"
 

@@ -11,7 +11,7 @@ contains "$out" "region: us-west-2, of AWS_REGION"
 contains "$out" "endpoint ec2: $aws_url/"
 contains "$out" "credentials: of the environment (AWS_ACCESS_KEY_ID)"
 contains "$out" "identity: arn:aws:iam::123456789012:user/tester in the account 123456789012"
-contains "$out" "quota: allows 320 more default nodes in us-west-2 (vCPUs: 0 of 640 in use)"
+contains "$out" "quota: allows 320 more nodes of the default type in us-west-2 (vCPUs: 0 of 640 in use)"
 aws_is 'sorted(calls)' "['DescribeInstances', 'DescribeVolumes', 'GetCallerIdentity', 'GetServiceQuota']"
 case $out in *"simulated secret"*) fail "a secret is told: $out" ;; esac
 

@@ -102,10 +102,11 @@ END
 refused 3 "The following supplied instance types do not exist: [t9.huge]" <<'END'
 {instance_type: t9.huge}
 END
-refused 3 "m7i.large does not meet the hardware requirements: the machine type has 2 vCPUs, fewer than 4" <<'END'
+refused 3 "m7i.large does not meet the hardware requirements: \
+the machine type has 2 vCPUs, fewer than the required 4" <<'END'
 {instance_type: m7i.large, hardware: {cpu: {vcpus: 4}}}
 END
-refused 3 "the machine type has 8192 MiB of memory, less than 16 GB" <<'END'
+refused 3 "the machine type has 8192 MiB of memory, less than the required 16 GB" <<'END'
 {instance_type: m7i.large, hardware: {memory: {ram: 16}}}
 END
 refused 3 "it is x86_64, not arm64" <<'END'
@@ -114,7 +115,7 @@ END
 refused 3 "it has no nvidia_tesla_v100 GPU" <<'END'
 {instance_type: g4dn.xlarge, hardware: {gpu: {type: nvidia_tesla_v100}}}
 END
-refused 3 "the machine type's GPUs have 16384 MiB of memory, less than 32 GB" <<'END'
+refused 3 "the machine type's GPUs have 16384 MiB of memory, less than the required 32 GB" <<'END'
 {instance_type: g4dn.xlarge, hardware: {gpu: {memory: 32}}}
 END
 refused 3 "g4dn.xlarge is not offered in us-west-2d, but in us-west-2a, us-west-2b, us-west-2c" <<'END'
@@ -147,11 +148,11 @@ END
 refused 3 "gp3, throughput must be between 125 and 2000, not 9000" <<'END'
 {hardware: {storage: {data_volume: {size: 10, throughput: 9000}}}}
 END
-refused 3 "a disk of type gp3 and 20 GB has at most 10000 iops, not 16000" <<'END'
+refused 3 "a disk of type gp3 with a size of 20 GB supports at most 10000 iops, not 16000" <<'END'
 {storage: {type: gp3, size: 20, iops: 16000}}
 END
 contains "$err" "set at most 10000 iops, or increase the disk's size to 32 GB"
-refused 3 "a disk of type io1 and 20 GB has at most 1000 iops, not 5000" <<'END'
+refused 3 "a disk of type io1 with a size of 20 GB supports at most 1000 iops, not 5000" <<'END'
 {hardware: {storage: {data_volume: {type: io1, size: 20, iops: 5000}}}}
 END
 refused 3 "a disk with 3000 iops does not support a throughput of 1000" <<'END'

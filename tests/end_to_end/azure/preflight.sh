@@ -71,7 +71,7 @@ cloud_forget
 expect_failure "$cloud_program" update one --no-wait --set vm_size=Standard_D8s_v3
 contains "$err" "2 are in use, and the nodes need 6 more"
 expect_failure "$cloud_program" update one --no-wait --set vm_size=Standard_D2s_v6
-contains "$err" "attached through SCSI"
+contains "$err" "use the disk controller type SCSI"
 cloud_is '"virtualMachines.deallocate" in calls' False
 expect 0 "$cloud_program" update one --no-wait --set vm_size=Standard_D4s_v3
 

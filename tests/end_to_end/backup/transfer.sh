@@ -30,7 +30,7 @@ open("earlier.backup", "wb").write(line[:-64] + hashlib.sha256(rest).hexdigest()
 END
 expect 0 memories deploy consensus.yaml --from earlier.backup --name early \
     --set 'server.gateway.tokens=[{name: ann, right: write, space: "*"}]'
-contains "$err" "ann keeps its value, but gets the access right write in all spaces \
+contains "$err" "ann keeps its value, but will grant the access right write in all spaces \
 instead of the access right write in the space ann"
 equal "$(cat "$MEMORIES_STATE_DIR"/secrets/consensus-*/tokens/ann)" "$of_ann"
 expect 0 memories delete early

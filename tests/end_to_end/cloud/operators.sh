@@ -108,7 +108,8 @@ for start in start_aws start_gcp start_azure; do
     cloud_seen_as 198.51.100.8
     expect 0 memories plan --deployment swarm "$test_dir/swarmed.yaml"
     contains "$out" ": 1 operation"
-    contains "$err" "tcp 2376 (memories-engines): open to 198.51.100.8 from now on, and no longer to 198.51.100.7"
+    contains "$err" \
+        "tcp 2376 (memories-engines): access is open to 198.51.100.8 from now on, and no longer to 198.51.100.7"
     expect 0 "$program" update --no-wait swarm
     contains "$err" "no longer to 198.51.100.7"
     expect 0 memories plan --deployment swarm "$test_dir/swarmed.yaml"

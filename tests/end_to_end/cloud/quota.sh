@@ -39,7 +39,7 @@ planned() {
 
 limit 4
 expect 0 memories doctor "$1" --region "$cloud_region"
-contains "$out" "warning: quota: allows 2 more default nodes in $cloud_region"
+contains "$out" "warning: quota: allows 2 more nodes of the default type in $cloud_region"
 printf '%s\n' "$out" | lacks "all 1 are"
 if [ "$1" = aws ]; then
     contains "$out" "desired-value 6 "
@@ -95,7 +95,7 @@ options=$(sed -n 's/^    memories deploy notes.yaml --provider aws --set region=
 expect 0 "$cloud_program" deploy --no-wait notes.yaml --provider "$1" --set "region=$cloud_region" $options
 cloud_is "$types" "['$default']"
 expect 0 memories doctor "$1" --region "$cloud_region"
-contains "$out" "allows 1 more default node in"
+contains "$out" "allows 1 more node of the default type in"
 contains "$out" "2 of 4 in use"
 cloud_gone notes
 

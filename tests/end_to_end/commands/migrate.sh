@@ -34,7 +34,7 @@ contains "$err" "can't be transferred to this configuration"
 expect 1 memories migrate notes three.yaml --set server.gateway.tokens=null
 contains "$err" ann
 expect 0 memories migrate notes three.yaml --dry-run --set 'server.gateway.tokens=[{name: ann, right: write, space: ann}, {name: bob}]'
-contains "$out" "bob keeps its value, but gets the access right read in the space default \
+contains "$out" "bob keeps its value, but will grant the access right read in the space default \
 instead of the access right write in the space bob"
 echo "$out" | lacks "ann keeps"
 memories exec notes -- touch export.jsonl

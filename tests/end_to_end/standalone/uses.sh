@@ -56,9 +56,9 @@ refused() {
     contains "$err" "$reason"
 }
 refused "a deployment can't use itself" app --set 'uses=[app]'
-refused "that deployment provides no environment variables" app.yaml --name other --set 'uses=[app]'
+refused 'in `uses` provides no environment variables' app.yaml --name other --set 'uses=[app]'
 refused "can't use another deployment" notes.yaml --name other --set 'uses=[notes]'
-refused "that deployment's nodes are only reachable from this machine" app.yaml --name other \
+refused 'in `uses` are only reachable from this machine' app.yaml --name other \
     --provider ssh --set 'hosts=[nowhere.invalid]'
 id=$(eval "$(memories env notes)" && echo "$MEMORIES_DEPLOYMENT")
 refused "also sets MEMORIES_SERVER_URL" app --set "uses=[notes, $id]"

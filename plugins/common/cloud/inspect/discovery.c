@@ -127,9 +127,9 @@ int difference_add_growth(json_object *names, const char *disk, int64_t present_
     if (!wanted_gb || present_gb <= wanted_gb)
         return 0;
 
-    json_object *entry =
-        difference_add(names, NULL, "%s has %lld GB instead of %lld; set the actual size in the configuration", disk,
-                       (long long)present_gb, (long long)wanted_gb);
+    json_object *entry = difference_add(
+        names, NULL, "%s has %lld GB instead of the configured %lld GB; set the actual size in the configuration", disk,
+        (long long)present_gb, (long long)wanted_gb);
     return entry ? 0 : MEMORIES_NO_MEMORY;
 }
 

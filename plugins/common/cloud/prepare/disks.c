@@ -102,9 +102,10 @@ static int32_t check_disk(struct preparation *preparation, const char *where, js
                          "size",
                          type->name);
     if (boots && !type->boots)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           plugin_format(preparation->call, "choose %s for the first disk", types->items[0].name),
-                           "a machine can't boot from a disk of type %s", type->name);
+        return plugin_fail(
+            preparation->call, MEMORIES_INVALID, where,
+            plugin_format(preparation->call, "choose the disk type %s for the boot disk", types->items[0].name),
+            "a machine can't boot from a disk of type %s", type->name);
     int32_t code = check_number(preparation, where, asked, "size", type, type->size_least, type->size_most);
     if (code || !counts_speed(types, asked))
         return code;

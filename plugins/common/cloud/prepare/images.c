@@ -174,8 +174,8 @@ int32_t images_keep_earlier(struct preparation *preparation)
 
     if (outdated)
         preparation_note(preparation, "config.image",
-                         "existing nodes keep their previous image until you replace them by name: memories heal %s "
-                         "--node %s",
+                         "existing nodes keep their previous image until you replace each node explicitly: memories "
+                         "heal %s --node %s",
                          preparation->cloud->deployment, outdated);
     return MEMORIES_OK;
 }

@@ -42,11 +42,11 @@ static const char *gpu_lacks(struct memories_call *call, const struct machine *m
     if (!found)
         return plugin_format(call, "it has no %s GPU", model ? model : "");
     if (count < (double)wanted_count)
-        return plugin_format(call, "the machine type has %.0f %s GPUs, fewer than %lld", count, found,
+        return plugin_format(call, "the machine type has %.0f %s GPUs, fewer than the required %lld", count, found,
                              (long long)wanted_count);
     if (memory_mib * BYTES_PER_MIB < wanted_gb * BYTES_PER_GB)
-        return plugin_format(call, "the machine type's GPUs have %.0f MiB of memory, less than %g GB", memory_mib,
-                             wanted_gb);
+        return plugin_format(call, "the machine type's GPUs have %.0f MiB of memory, less than the required %g GB",
+                             memory_mib, wanted_gb);
     return NULL;
 }
 
@@ -57,11 +57,11 @@ const char *machine_lacks(struct memories_call *call, const struct machine *mach
     const char *architecture = json_get_string(cpu, "architecture");
     double ram_gb = json_get_double(json_get_object(hardware, "memory"), "ram");
     if (machine->processors < (double)processors)
-        return plugin_format(call, "the machine type has %.0f vCPUs, fewer than %lld", machine->processors,
+        return plugin_format(call, "the machine type has %.0f vCPUs, fewer than the required %lld", machine->processors,
                              (long long)processors);
     if (machine->memory_mib * BYTES_PER_MIB < ram_gb * BYTES_PER_GB)
-        return plugin_format(call, "the machine type has %.0f MiB of memory, less than %g GB", machine->memory_mib,
-                             ram_gb);
+        return plugin_format(call, "the machine type has %.0f MiB of memory, less than the required %g GB",
+                             machine->memory_mib, ram_gb);
     if (architecture && strcmp(architecture, machine->architecture) != 0)
         return plugin_format(call, "it is %s, not %s", machine->architecture, architecture);
     return gpu ? gpu_lacks(call, machine, gpu) : NULL;

@@ -189,7 +189,7 @@ static void note_operators(struct preparation *preparation, json_object *chosen)
                          "config.network.operators",
                          now, rules);
     if (text_equals(preparation->reason, "update") && !json_object_equal(before, chosen))
-        preparation_note(preparation, "firewall", "%s: open to %s from now on%s%s", rules, now,
+        preparation_note(preparation, "firewall", "%s: access is open to %s from now on%s%s", rules, now,
                          *earlier ? ", and no longer to " : "", earlier);
 }
 

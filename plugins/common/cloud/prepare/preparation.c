@@ -164,7 +164,7 @@ int32_t preparation_choose_region(struct preparation *preparation)
     if (earlier && asked && strcmp(asked, earlier) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region",
                            "create a new deployment in the other region",
-                           "the deployment is in %s and can't move to %s", earlier, asked);
+                           "the deployment is in the region %s and can't move to %s", earlier, asked);
     preparation->region = earlier ? earlier : asked;
     if (!preparation->region)
         code = terms->usual_region(preparation, &preparation->region);

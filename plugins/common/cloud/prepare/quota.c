@@ -228,8 +228,8 @@ void doctor_add_quota(struct doctor *doctor, const struct quota_room *room, cons
         return;
     }
     const char *text =
-        plugin_format(call, "allows %" PRId64 " more default node%s in %s (%s: %.0f of %.0f in use)", room->nodes,
-                      room->nodes == 1 ? "" : "s", region, room->name, room->used, room->limit);
+        plugin_format(call, "allows %" PRId64 " more node%s of the default type in %s (%s: %.0f of %.0f in use)",
+                      room->nodes, room->nodes == 1 ? "" : "s", region, room->name, room->used, room->limit);
     if (room->nodes >= CLUSTER_NODES)
         doctor_add(doctor, "quota", "ok", text, NULL);
     else

@@ -55,7 +55,7 @@ static int32_t choose_block(struct preparation *preparation, struct block *block
         asked = earlier;
     if (asked && !block_parse(asked, block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, where, "give a CIDR block such as 10.0.0.0/16",
-                           "%s needs an IPv4 block for a network", preparation->cloud->name);
+                           "%s needs an IPv4 CIDR block as the network's address range", preparation->cloud->name);
     if (!asked && !block_round(json_get_array(network, "subnets"), block))
         block_parse(DEFAULT_CIDR, block);
     if (block->prefix < terms->block_bits_least || block->prefix > terms->block_bits_most)
@@ -83,8 +83,8 @@ static int32_t choose_range(struct preparation *preparation, struct block networ
                              .is_fixed = asked != NULL };
     if (asked && !block_parse(asked, &range->block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, subnet_path(preparation, subnet),
-                           "give a CIDR block such as 10.0.1.0/24", "%s needs an IPv4 block for a subnet",
-                           preparation->cloud->name);
+                           "give a CIDR block such as 10.0.1.0/24",
+                           "%s needs an IPv4 CIDR block as the subnet's address range", preparation->cloud->name);
     if (!asked && !block_part(network, network.prefix + SUBNET_BITS, (uint32_t)index, &range->block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr", "choose a larger CIDR block",
                            "the network's CIDR block is too small");
@@ -116,7 +116,8 @@ int32_t ranges_choose(struct preparation *preparation, struct ranges *ranges)
     for (size_t i = 0; !code && i < ranges->count; i++)
         if (overlaps(ranges, i, ranges->items[i].block))
             code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
-                               "give blocks that don't overlap", "the CIDR blocks of the subnets overlap");
+                               "give the subnets CIDR blocks that don't overlap",
+                               "the CIDR blocks of the subnets overlap");
     return code;
 }
 
@@ -179,8 +180,8 @@ int32_t ranges_check_room(struct preparation *preparation)
         if (!block_parse(json_get_string(subnet, "cidr"), &block) || count + kept <= block_size(block))
             continue;
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
-                           zone ? "give the subnet a larger block, or spread the nodes over more zones"
-                                : "give the subnet a larger block",
+                           zone ? "give the subnet a larger CIDR block, or spread the nodes over more zones"
+                                : "give the subnet a larger CIDR block",
                            "%u nodes are planned in %s (%s), which has addresses for only %u", count, zone ? zone : key,
                            json_get_string(subnet, "cidr"), block_size(block) - kept);
     }

@@ -68,7 +68,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr",
                            "give the subnet a larger CIDR block",
-                           "the block of the subnet %s has too few addresses for %zu nodes", range->name, nodes);
+                           "the CIDR block of the subnet %s has too few addresses for %zu nodes", range->name, nodes);
     if (json_find(chosen_subnets(preparation), "name", name))
         name = plugin_format(preparation->call, "%.55s-%s", range->name, pool ? "pool" : "fixed");
     json_object *subnet = json_add_new_object(chosen_subnets(preparation));
@@ -143,7 +143,7 @@ int32_t subnets_place_node(struct preparation *preparation, const struct demand 
         address = address_take_free(preparation, cidr, taken, json_get(subnet, "id"));
     if (!address && demand->has_address)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
-                           "give the subnet a larger block", "%s has too few addresses for the nodes", cidr);
+                           "give the subnet a larger CIDR block", "%s has too few addresses for the nodes", cidr);
     json_object *addresses = json_set_new_array(choice, "addresses");
     preparation->failed |= json_set_string(choice, "address", address); /* null: the cloud gives one */
     if (address)

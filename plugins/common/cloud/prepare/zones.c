@@ -89,7 +89,7 @@ static int32_t place_where_wanted(struct placing *placing)
                    ? plugin_fail(preparation->call, MEMORIES_INVALID, where, hint,
                                  "no subnet in config.%s is in the zone %s", existing, demand->zone)
                    : plugin_fail(preparation->call, MEMORIES_INVALID, where, hint,
-                                 "%s is not a zone of the region that this account can use", demand->zone);
+                                 "%s is not one of the region's zones that this account can use", demand->zone);
     }
     return MEMORIES_OK;
 }

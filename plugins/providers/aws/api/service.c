@@ -190,7 +190,8 @@ int32_t aws_endpoint_find(struct memories_call *call, const struct settings *set
         endpoint->signing_region = FREE_TIER_REGION;
     if (url && (fips || dual_stack))
         return plugin_fail(call, MEMORIES_INVALID, "AWS_ENDPOINT_URL",
-                           "unset the endpoint, or AWS_USE_FIPS_ENDPOINT and AWS_USE_DUALSTACK_ENDPOINT",
+                           "unset either the custom endpoint, or both AWS_USE_FIPS_ENDPOINT and "
+                           "AWS_USE_DUALSTACK_ENDPOINT",
                            "the custom endpoint %s can't be combined with the use of %s endpoints", url,
                            fips ? "FIPS" : "dual-stack");
     if (url)

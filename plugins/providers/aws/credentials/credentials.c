@@ -37,8 +37,8 @@ bool credentials_take(struct memories_call *call, json_object *document, const s
 
 static int32_t half_a_pair(struct memories_call *call, const char *where, const char *there, const char *missing)
 {
-    return plugin_fail(call, MEMORIES_DENIED, where, "set both credential values, or neither", "%s is set without %s",
-                       there, missing);
+    return plugin_fail(call, MEMORIES_DENIED, where, "set both the access key id and the secret access key, or neither",
+                       "%s is set without %s", there, missing);
 }
 
 static int32_t from_environment(const struct credential_search *search, struct credentials *found)
@@ -178,7 +178,8 @@ static int32_t find_source_profiles(struct credential_search *search, const char
         if ((*count > 1 && has_keys(search)) || !assumes_role(search))
             return MEMORIES_OK;
         if (again || *count > ROLES_MAX)
-            return wrong_profile(search, chain[0], "make the chain of source_profile end in a profile with credentials",
+            return wrong_profile(search, chain[0],
+                                 "make the chain of `source_profile` settings end in a profile that has credentials",
                                  "is part of a source_profile cycle");
         bool other = credential_setting(search, "credential_source");
         next = credential_setting(search, "source_profile");

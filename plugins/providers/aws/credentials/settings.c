@@ -85,7 +85,9 @@ static int32_t read_sections(struct memories_call *call, const char *path, json_
         return MEMORIES_OK;
     if (!line)
         return plugin_no_memory(call);
-    return plugin_fail(call, MEMORIES_INVALID, path, "correct the file: [profile NAME], then lines of key = value",
+    return plugin_fail(call, MEMORIES_INVALID, path,
+                       "correct the file: each section is a line [profile NAME], followed by lines of the form key "
+                       "= value",
                        "line %zu of %s is neither a section header nor of the form key = value", line, path);
 }
 

@@ -208,10 +208,10 @@ int volume_add_differences(json_object *volume, json_object *wanted, const char 
     int failed = difference_add_growth(names, disk, size, json_get_int(wanted, "size", 0));
     if (satisfies(volume, &of_volume, wanted))
         return failed;
-    return failed | !difference_add(names, input, "%s is a %s of %lld GB with %lld iops and a throughput of %lld", disk,
-                                    json_get_string_or(volume, "volumeType", "volume"), (long long)size,
-                                    (long long)shown_number(volume, "iops"),
-                                    (long long)shown_number(volume, "throughput"));
+    return failed |
+           !difference_add(names, input, "%s has the type %s, %lld GB, %lld iops and a throughput of %lld MB/s", disk,
+                           json_get_string_or(volume, "volumeType", "volume"), (long long)size,
+                           (long long)shown_number(volume, "iops"), (long long)shown_number(volume, "throughput"));
 }
 
 /* Every difference is told as one of the type: a size that is not on record would replace the disk. */

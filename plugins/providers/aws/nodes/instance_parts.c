@@ -287,7 +287,8 @@ static int compare_groups(json_object *instance, json_object *wanted, json_objec
 
     AUTO_FREE char *present = json_join(json_get_array(instance, "groupSet"), "groupId", ", ", SIZE_MAX);
     json_object *entry =
-        present ? difference_add(names, "security_groups", "the instance's security groups are %s", present) : NULL;
+        present ? difference_add(names, "security_groups", "the instance's security groups were changed to %s", present)
+                : NULL;
     return json_set_bool(entry, "opens_port", has_more);
 }
 

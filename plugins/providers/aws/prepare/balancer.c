@@ -98,11 +98,11 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
     const char *before = json_get_string(json_find(earlier_subnets(preparation), "zone", zone), "id");
     if (!text_equals(json_get_string(seen, "vpcId"), vpc))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
-                           "choose subnets in the same VPC as subnet_ids", "%s is not in %s, the VPC of subnet_ids", id,
-                           vpc);
+                           "choose load balancer subnets in the same VPC as the subnets in `subnet_ids`",
+                           "the subnet %s is not in %s, the VPC of the subnets in `subnet_ids`", id, vpc);
     if (json_find(chosen, "zone", zone))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "list only one subnet for each zone",
-                           "two of the subnets are in %s", zone);
+                           "two of the load balancer's subnets are in the same zone, %s", zone);
     bool was_internal = json_get_bool(balancers_earlier(preparation), "internal", false);
     if (before && strcmp(before, id) != 0 && was_internal == balancers_is_internal(preparation))
         return plugin_fail(
@@ -124,10 +124,12 @@ static int32_t choose_named(struct preparation *preparation, json_object *chosen
     json_each_while(subnets, subnet, !code && !preparation->failed) {
         const char *zone = json_get_string(subnet, "zone");
         if (!json_find(chosen, "zone", zone))
-            code = plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "add a subnet in that zone",
-                               "nodes may be placed in %s, where the load balancer has no subnet and would not reach "
-                               "them",
-                               zone);
+            code = plugin_fail(
+                preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
+                "add a subnet for the load balancer in each zone that may have nodes",
+                "nodes may be placed in the zone %s, but the load balancer has no subnet there and would not "
+                "reach those nodes",
+                zone);
     }
     return code;
 }
@@ -178,7 +180,7 @@ static void check_groups(struct preparation *preparation)
 {
     json_object *ports = json_get_array(balancers_asked(preparation), "ports");
     warn_if_closed(preparation, json_get_int(balancers_asked(preparation), "check_port", 0),
-                   "the load balancer's subnets, from which it checks the nodes");
+                   "the load balancer's subnets, from which its health checks reach the nodes");
     json_each(ports, port)
         warn_if_closed(preparation, json_get_int(port, "node_port", 0), "the load balancer's clients");
 }

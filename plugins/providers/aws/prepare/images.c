@@ -244,13 +244,14 @@ int32_t images_check(struct preparation *preparation)
         if (choice)
             continue;
         if (image)
-            return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                               "choose an image of that architecture, or another instance_type",
-                               "the image %s does not support %s, the architecture of the instance type %s of %s",
-                               image, demand->architecture, demand->chosen_type, demand->name);
+            return plugin_fail(
+                preparation->call, MEMORIES_INVALID, "config.image",
+                "choose an image for the instance type's architecture, or another `instance_type`",
+                "the image %s does not support %s, the architecture of the instance type %s of the node %s", image,
+                demand->architecture, demand->chosen_type, demand->name);
         return plugin_fail(preparation->call, MEMORIES_NOT_FOUND, "config.image", "set an image: `image: ami-…`",
-                           "there is no image of %s for %s in %s", json_get_string(preparation->choices, "system"),
-                           demand->architecture, preparation->region);
+                           "there is no image of %s for the architecture %s in the region %s",
+                           json_get_string(preparation->choices, "system"), demand->architecture, preparation->region);
     }
     return MEMORIES_OK;
 }

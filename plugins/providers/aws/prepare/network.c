@@ -249,7 +249,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr",
                            "use a larger CIDR block, or fewer zones",
-                           "the block of the %s has too few addresses for the nodes of %s in one more zone (%s)",
+                           "the CIDR block of the %s is too small to extend the subnet %s to one more zone (%s)",
                            range->is_fixed ? "subnet" : "network", range->name, zone);
     preparation->failed |= json_add_object(chosen_subnets(preparation), JSON_TEXT("key", key),
                                            JSON_TEXT("name", range->name), JSON_TEXT("zone", zone),
@@ -412,7 +412,7 @@ static int32_t add_node(struct preparation *preparation, json_object *nodes, con
         address = address_take_free(preparation, json_get_string(subnet, "cidr"), taken, json_get(subnet, "id"));
     if (!address && demand->has_address)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
-                           "give the subnet a larger block, or spread the nodes over more zones",
+                           "give the subnet a larger CIDR block, or spread the nodes over more zones",
                            "%s (%s) has too few addresses for the nodes", zone, json_get_string(subnet, "cidr"));
     json_object *choice = json_set_new_object(nodes, demand->name);
     preparation->failed |= json_set_string(choice, "address", address);

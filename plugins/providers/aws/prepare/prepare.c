@@ -144,7 +144,7 @@ static int32_t judge_marks(struct preparation *preparation)
     if (code || !marked)
         return code;
     return plugin_fail(preparation->call, MEMORIES_CONFLICT, preparation->cloud->deployment,
-                       "run the command again: the new deployment gets another id",
+                       "run the command again, which generates a different id for the new deployment",
                        "a deployment %s, created elsewhere, already exists in this account: %s %s is tagged with "
                        "that deployment id",
                        preparation->cloud->deployment, json_get_string(marked, "resourceType"),
@@ -192,7 +192,8 @@ static int32_t check_existing(struct preparation *preparation)
                            "be placed in a new VPC");
     if (json_get_array(config, "load_balancer_subnet_ids") && !json_get_array(config, "subnet_ids"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.load_balancer_subnet_ids",
-                           "add subnet_ids of that VPC, or remove load_balancer_subnet_ids",
+                           "add `subnet_ids` with subnets of the load balancer's VPC, or remove "
+                           "`load_balancer_subnet_ids`",
                            "the load balancer's subnets belong to an existing VPC, but without subnet_ids the nodes "
                            "would be placed in a new VPC");
     return MEMORIES_OK;

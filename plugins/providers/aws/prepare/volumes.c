@@ -54,14 +54,14 @@ static int32_t check_speed(struct preparation *preparation, const char *where, j
             preparation->call, MEMORIES_INVALID, where,
             plugin_format(preparation->call, "set at most %lld iops, or increase the disk's size to %lld GB",
                           (long long)most, (long long)((iops + type->iops_per_gb - 1) / type->iops_per_gb)),
-            "a disk of type %s and %lld GB has at most %lld iops, not %lld", type->name, (long long)size,
-            (long long)most, (long long)iops);
+            "a disk of type %s with a size of %lld GB supports at most %lld iops, not %lld", type->name,
+            (long long)size, (long long)most, (long long)iops);
     if (throughput > iops / IOPS_PER_THROUGHPUT)
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, where,
             plugin_format(preparation->call, "add `iops: %lld`, or set a throughput of at most %lld",
                           (long long)(throughput * IOPS_PER_THROUGHPUT), (long long)(iops / IOPS_PER_THROUGHPUT)),
-            "a disk with %lld iops does not support a throughput of %lld", (long long)iops, (long long)throughput);
+            "a disk with %lld iops does not support a throughput of %lld MB/s", (long long)iops, (long long)throughput);
     return MEMORIES_OK;
 }
 

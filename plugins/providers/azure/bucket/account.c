@@ -61,7 +61,8 @@ static int32_t check_name(struct memories_call *call, const struct storage_accou
         return plugin_fail(call, MEMORIES_INVALID, NULL, hint, "no storage account is specified");
     if (name && (name[strspn(name, NAME_CHARACTERS)] || strlen(name) > NAME_LENGTH_MAX))
         return plugin_fail(call, MEMORIES_INVALID, NULL, hint,
-                           "the name of a storage account has up to %d lower-case letters and digits", NAME_LENGTH_MAX);
+                           "the name of a storage account must consist of at most %d lower-case letters and digits",
+                           NAME_LENGTH_MAX);
     return MEMORIES_OK;
 }
 

@@ -106,7 +106,8 @@ static int32_t answer_arc(struct memories_call *call, const char *url, const str
     const char *path = arc_key_file(*response);
     AUTO_FREE char *key = NULL;
     if (!path)
-        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset or correct the variable",
+        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT",
+                           "unset or correct the variable IDENTITY_ENDPOINT",
                            "the service at this endpoint responds as an Azure Arc agent, but does not name one of "
                            "the agent's key files");
     int problem = file_read(path, &key);
@@ -128,7 +129,8 @@ int32_t azure_credentials_from_managed_identity(const struct azure_search *searc
         return MEMORIES_OK;
     bool gets_secret = endpoint && (text_of_variable("IDENTITY_HEADER") || is_arc());
     if (gets_secret && !may_have_secret(endpoint))
-        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset or correct the variable",
+        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT",
+                           "unset or correct the variable IDENTITY_ENDPOINT",
                            "IDENTITY_ENDPOINT is %s, which is not a trusted address for sending a secret", endpoint);
     const char *header, *url = compose(search, &header);
     const struct memories_http_response *response;

@@ -25,10 +25,12 @@ static const struct {
     { 90002, "there is no such tenant: correct AZURE_TENANT_ID" },
     { 900023, "there is no such tenant: correct AZURE_TENANT_ID" },
     { WRONG_TIME, "the client assertion has expired, or this machine's clock is wrong" },
-    { 700027, "this certificate is not registered for the application: az ad app credential reset --id CLIENT_ID "
-              "--cert @FILE" },
-    { 700211, "the application has no federated credential for this issuer: az ad app federated-credential create" },
-    { 700213, "the application has no federated credential for this subject: az ad app federated-credential create" },
+    { 700027, "the certificate is not registered for the application; to register it, run: az ad app "
+              "credential reset --id CLIENT_ID --cert @FILE" },
+    { 700211, "the application has no federated credential for the token's issuer; to add one, run: az ad "
+              "app federated-credential create" },
+    { 700213, "the application has no federated credential for the token's subject; to add one, run: az ad "
+              "app federated-credential create" },
     { 500011, "the requested service is unknown in this tenant: check AZURE_ENVIRONMENT and ARM_ENDPOINT" },
 };
 

@@ -25,7 +25,7 @@ static void check_endpoints(struct doctor *doctor, const struct azure_cloud *clo
         if (url)
             doctor_add(doctor, name, "ok", url, NULL);
         else
-            doctor_add(doctor, name, "warning", "the endpoint is unknown, so logs can't be read",
+            doctor_add(doctor, name, "warning", "the Log Analytics endpoint is unknown, so logs can't be read",
                        "set the endpoint in AZURE_LOG_ANALYTICS_ENDPOINT");
     }
 }

@@ -22,8 +22,8 @@ static int add_kinds(struct cloud *cloud, struct memories_call *call, json_objec
 
 int32_t azure_estimate(void *instance, struct memories_call *call, const char *request)
 {
-    return calls_estimate(
-        instance, call, request, add_kinds,
-        "one call for each poll while a resource is not ready; once the deployment is running, one list call, and "
-        "one call for each node to remove the secrets from its user data");
+    return calls_estimate(instance, call, request, add_kinds,
+                          "one API call for each poll while a resource is not ready; once the deployment is running, "
+                          "one call to list resources, and one call for each node to remove the secrets from its user "
+                          "data");
 }

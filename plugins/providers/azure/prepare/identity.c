@@ -31,10 +31,11 @@ int32_t identity_check(struct preparation *preparation)
                            "there is no managed identity %s", id);
     if (code || !question.answer || azure_permissions_allow(question.answer, ASSIGN_ACTION))
         return code;
-    const char *hint = plugin_format(preparation->call,
-                                     "add the action to your role, or run: az role assignment create --assignee WHO "
-                                     "--role \"Managed Identity Operator\" --scope %s",
-                                     id);
+    const char *hint =
+        plugin_format(preparation->call,
+                      "add the missing permission to your role, or run: az role assignment create --assignee WHO "
+                      "--role \"Managed Identity Operator\" --scope %s",
+                      id);
     return plugin_fail(preparation->call, MEMORIES_DENIED, where, hint,
                        "to give the nodes this identity, the credentials need the action " ASSIGN_ACTION);
 }

@@ -77,8 +77,8 @@ int32_t image_look_up(struct preparation *preparation, json_object *reference, c
     if (code || !*is_available || !architecture || text_equals(made_for, architecture))
         return code;
     return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image", "choose another image or vm_size",
-                       "the image %s:%s:%s is for %s, and the nodes are %s", parts[0], parts[1], parts[2], made_for,
-                       architecture);
+                       "the image %s:%s:%s is for the architecture %s, but the nodes are %s", parts[0], parts[1],
+                       parts[2], made_for, architecture);
 }
 
 static bool is_chosen(const struct preparation *preparation, size_t which)

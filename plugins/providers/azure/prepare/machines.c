@@ -525,10 +525,11 @@ int32_t zones_choose(struct preparation *preparation)
             if (!text_is_among(zone, zones, count))
                 zones[count++] = zone;
         if (!demand->zone && json_count(own) && !is_sold_in_zones(size))
-            preparation_note(preparation, preparation_where(preparation, demand),
-                             "the node is not placed in an availability zone: the subscription may use %s in %s only "
-                             "without a zone",
-                             demand->chosen_type, preparation->region);
+            preparation_note(
+                preparation, preparation_where(preparation, demand),
+                "the node is not placed in an availability zone, because the subscription can't use the VM "
+                "size %s in any zone of %s",
+                demand->chosen_type, preparation->region);
     }
     return preparation_choose_zones(preparation, zones, count);
 }

@@ -106,7 +106,7 @@ static int32_t judge_group(struct preparation *preparation, const struct questio
     const char *region = json_get_string(question->answer, "location"), *deployment = preparation->cloud->deployment;
     if (!asked || text_equals(owner, deployment))
         return plugin_fail(preparation->call, MEMORIES_CONFLICT, deployment,
-                           "run the command again: the new deployment gets another id",
+                           "run the command again, which generates a different id for the new deployment",
                            "a resource group %s, created elsewhere, already exists in this subscription",
                            json_get_string(question->answer, "name"));
     if (owner)

@@ -89,8 +89,8 @@ static int32_t check_resize(struct preparation *preparation, const struct demand
     return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
                        "choose a vm_size of the same generation as the node's current size, or create a new "
                        "deployment",
-                       "the node's disks are attached through %s, which %s does not support", controller,
-                       demand->chosen_type);
+                       "the node's disks use the disk controller type %s, which the VM size %s does not support",
+                       controller, demand->chosen_type);
 }
 
 /* A resize counts from the size that the machine has: after a refusal that is not the one that was chosen last. */
@@ -238,7 +238,7 @@ int32_t quotas_check(struct preparation *preparation)
     if (code)
         return code;
     return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
-                       "the subscription may have %.0f %s in %s, %.0f are in use, and the nodes need %.0f more",
+                       "the subscription's quota allows %.0f %s in %s; %.0f are in use, and the nodes need %.0f more",
                        json_get_double(shortage.usage, "limit"),
                        json_get_string(json_get_object(shortage.usage, "name"), "value"), preparation->region,
                        json_get_double(shortage.usage, "currentValue"), shortage.needed);

@@ -32,7 +32,7 @@ static int32_t check_creation(struct preparation *preparation, json_object *succ
     for (size_t i = 0; !code && question.answer && i < ARRAY_COUNT(actions); i++)
         if (!azure_permissions_allow(question.answer, actions[i]))
             code = plugin_fail(preparation->call, MEMORIES_DENIED, "permissions",
-                               "add the action to your role, as in docs/providers/azure-role.json",
+                               "add the missing permission to your role, as in docs/providers/azure-role.json",
                                "to create a machine, the credentials need the action %s", actions[i]);
     return code;
 }

@@ -35,11 +35,12 @@ static int32_t check_universe(const struct credential_search *search, json_objec
     const char *universe = given && *given ? given : GCP_UNIVERSE, *wanted = gcp_settings_universe(search->settings);
     if (!strcasecmp(universe, wanted))
         return MEMORIES_OK;
-    return plugin_fail(
-        search->call, MEMORIES_DENIED, search->where,
-        plugin_format(search->call, "if you trust the file: export GOOGLE_CLOUD_UNIVERSE_DOMAIN=%s", universe),
-        "the credentials in %s are for the Google Cloud universe domain %s, but %s is configured", search->where,
-        universe, wanted);
+    return plugin_fail(search->call, MEMORIES_DENIED, search->where,
+                       plugin_format(search->call,
+                                     "if you trust the credentials file, run: export GOOGLE_CLOUD_UNIVERSE_DOMAIN=%s",
+                                     universe),
+                       "the credentials in %s are for the Google Cloud universe domain %s, but %s is configured",
+                       search->where, universe, wanted);
 }
 
 typedef int32_t document_fn(const struct credential_search *search, json_object *document, struct access_token *found);
@@ -72,5 +73,5 @@ int32_t credentials_from_document(const struct credential_search *search, json_o
     }
     return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
                        "run: gcloud auth application-default login; or use a service account key",
-                       "memories can't use credentials of the type %s, as in %s", type, search->where);
+                       "memories can't use credentials of the type %s (found in %s)", type, search->where);
 }

@@ -141,8 +141,9 @@ static int32_t from_program(const struct credential_search *search, json_object 
                            search->where);
     if (!allowed || strcmp(allowed, "1") != 0)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where,
-                           "if you trust the file: export GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES=1",
-                           "%s requires running a program, which is not allowed", search->where);
+                           "if you trust the credentials file, run: export GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES=1",
+                           "the credentials in %s require running an external program, which is not allowed by default",
+                           search->where);
     if (path && !file_read(path, &kept)) {
         int32_t code = take_answer(search, kept, true, path, subject);
         if (code || *subject)

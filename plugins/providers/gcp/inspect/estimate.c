@@ -37,8 +37,8 @@ static int add_kinds(struct cloud *cloud, struct memories_call *call, json_objec
 
 int32_t gcp_estimate(void *instance, struct memories_call *call, const char *request)
 {
-    return calls_estimate(
-        instance, call, request, add_kinds,
-        "one more call for each additional poll while a resource is not ready; once the deployment is running, one "
-        "list call, and one call for each node to remove the secrets from its metadata");
+    return calls_estimate(instance, call, request, add_kinds,
+                          "one more API call for each additional poll while a resource is not ready; once the "
+                          "deployment is running, one call to list resources, and one call for each node to remove the "
+                          "secrets from its metadata");
 }

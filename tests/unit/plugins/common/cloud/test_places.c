@@ -227,11 +227,12 @@ static const struct {
 } wishes[] = {
     { "{}", NULL },
     { "{\"cpu\":{\"vcpus\":4,\"architecture\":\"x86_64\"},\"memory\":{\"ram\":16}}", NULL },
-    { "{\"cpu\":{\"vcpus\":5}}", "the machine type has 4 vCPUs, fewer than 5" },
-    { "{\"memory\":{\"ram\":18}}", "the machine type has 16384 MiB of memory, less than 18 GB" },
+    { "{\"cpu\":{\"vcpus\":5}}", "the machine type has 4 vCPUs, fewer than the required 5" },
+    { "{\"memory\":{\"ram\":18}}", "the machine type has 16384 MiB of memory, less than the required 18 GB" },
     { "{\"cpu\":{\"architecture\":\"arm64\"}}", "it is x86_64, not arm64" },
     { "{\"gpu\":{\"type\":\"nvidia_tesla_t4\",\"memory\":16}}", NULL },
-    { "{\"gpu\":{\"type\":\"T4\",\"count\":2}}", "the machine type has 1 nvidia-tesla-t4 GPUs, fewer than 2" },
+    { "{\"gpu\":{\"type\":\"T4\",\"count\":2}}",
+      "the machine type has 1 nvidia-tesla-t4 GPUs, fewer than the required 2" },
     { "{\"gpu\":{\"type\":\"a100\"}}", "it has no a100 GPU" },
     { "{\"gpu\":{\"type\":\"a100\",\"count\":0}}", NULL },
 };

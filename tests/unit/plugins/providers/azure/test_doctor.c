@@ -52,7 +52,7 @@ START_TEST(all_is_well)
     cloud_has(report, "subscription: ok: 5a0f3c1e-0000-4000-8000-000000000001, of the configuration\n");
     cloud_has(report, "provider Microsoft.Insights: ok: registered\n");
     cloud_has(report, "actions of Microsoft.Compute: ok: all ");
-    cloud_has(report, "quota: ok: allows 5 more default nodes in westeurope (D2s_v6: 0 of 10 in use)\n");
+    cloud_has(report, "quota: ok: allows 5 more nodes of the default type in westeurope (D2s_v6: 0 of 10 in use)\n");
     ck_assert_ptr_null(strstr(report, "failed"));
     ck_assert_ptr_null(strstr(report, "warning"));
 }
@@ -160,7 +160,8 @@ START_TEST(what_was_found_before_the_end_is_told)
     setenv("ARM_ENDPOINT", "http://127.0.0.1:1", 1);
     const char *report = examine(NULL, MEMORIES_DENIED);
     cloud_has(report, "endpoint Resource Manager: ok: http://127.0.0.1:1\n");
-    cloud_has(report, "endpoint Log Analytics: warning: the endpoint is unknown, so logs can't be read; ");
+    cloud_has(report,
+              "endpoint Log Analytics: warning: the Log Analytics endpoint is unknown, so logs can't be read; ");
     ck_assert_ptr_null(strstr(report, "credentials"));
     ck_assert_ptr_nonnull(strstr(cloud_error()->message, "no Azure credentials were found"));
 }

@@ -351,7 +351,7 @@ START_TEST(a_program_may_print_the_token_when_it_is_allowed_to)
     expect("t2", "external");
     unsetenv("GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES");
     cloud_script(NULL, 0);
-    expect_failure(MEMORIES_DENIED, "requires running a program, which is not allowed", "ALLOW_EXECUTABLES=1");
+    expect_failure(MEMORIES_DENIED, "require running an external program, which is not allowed", "ALLOW_EXECUTABLES=1");
 }
 END_TEST
 

@@ -70,7 +70,7 @@ START_TEST(all_is_well)
     cloud_has(report, "project: ok: p1, of the configuration\n");
     cloud_has(report, "service monitoring: ok: on\n");
     cloud_has(report, "permissions for compute: ok: all ");
-    cloud_has(report, "quota: ok: allows 10 more default nodes in us-west1 (CPUS: 3 of 24 in use)\n");
+    cloud_has(report, "quota: ok: allows 10 more nodes of the default type in us-west1 (CPUS: 3 of 24 in use)\n");
     ck_assert_ptr_null(strstr(report, "failed"));
     ck_assert_ptr_null(strstr(report, "warning"));
 }
