@@ -278,7 +278,7 @@ static struct memories_host forward_host = {
     .run = forward_run,
 };
 _Static_assert(sizeof forward_host == offsetof(struct memories_host, run) + sizeof forward_host.run,
-               "a host service of plugin.h is not forwarded to the core yet");
+               "forward_host must forward every host service that plugin.h declares");
 
 /* ---- Calls ------------------------------------------------------------------------------------------------------- */
 

@@ -45,7 +45,7 @@ static int32_t take_bytes(struct memories_call *call, json_object *value, const 
     *count = (uint32_t)length;
     if (encoded && !*bytes)
         return plugin_fail(call, MEMORIES_INTERNAL, executable_path(), NULL,
-                           "the plugin is defective: its field `base64` is not valid base64");
+                           "the plugin is defective: the field `base64` in a message that it sent is not valid base64");
     return MEMORIES_OK;
 }
 

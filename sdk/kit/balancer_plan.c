@@ -160,7 +160,7 @@ static int32_t check_for_primary(const struct spec *spec, json_object *asked, co
     const char *key = find_protocol_key(asked);
     if (key)
         return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove the key",
-                           "a port that routes to the primary does not accept the key `%s`", key);
+                           "a load balancer port that routes to the primary node does not accept the key `%s`", key);
     if (!balancer_is_direct(spec) || outer_port(asked) != offer->port)
         return MEMORIES_OK;
     const char *hint =
@@ -193,8 +193,8 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
                            "the ports %d to %d are reserved for memories", first, last);
     if (port != offer->port && balancer_find_offer(planner->options, port) && !balancer_takes(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another port",
-                           "port %d can't be forwarded to port %d, because another program on the nodes already uses "
-                           "the first of these two ports",
+                           "the load balancer can't forward port %d to port %d, because another program on the nodes "
+                           "already listens on the port to be forwarded",
                            port, offer->port);
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
         return plugin_fail(call, MEMORIES_INVALID, WHERE,
@@ -404,7 +404,8 @@ static int32_t choose_routed_port(struct planner *planner, int port, int *chosen
     struct spec *spec = planner->spec;
     *chosen = spec_use_inner_port(spec, port == SITE_HTTPS_PORT ? ROUTED_HTTPS_PORT : ROUTED_HTTP_PORT);
     if (balancer_find_offer(planner->options, *chosen) || json_find_int(planner->ports, "port", *chosen))
-        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "use a different port instead",
+        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
+                           "move the program or load balancer entry that uses this port to a different port",
                            "the HTTPS sites need port %d, but the deployment already uses that port", *chosen);
     spec->failed |= json_set_bool(json_get(spec->document, "load_balancer"), "shared", true) ||
                     json_set_bool(json_ensure_object(planner->settings, "sites"), "accept_proxy", true);
@@ -530,7 +531,8 @@ int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const stru
         return code;
     if (!options->offer_count)
         return plugin_fail(spec->call, MEMORIES_INVALID, balancer_is_asked_for(spec) ? WHERE : sites_where(spec),
-                           "remove this key, or declare the ports of your programs",
+                           "remove this key from the configuration, or declare the TCP ports that your programs listen "
+                           "on",
                            "the deployment has no TCP port that a %s could forward to",
                            balancer_is_asked_for(spec) ? "balancer" : "site");
     AUTO_JSON json_object *settings = json_object_new_object();

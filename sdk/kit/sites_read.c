@@ -71,7 +71,7 @@ static int32_t read_port(const struct reader *reader, json_object *asked, json_o
     for (size_t i = 0; offer->is_server && i < ARRAY_COUNT(keys); i++)
         if (json_get(site, keys[i]))
             return plugin_fail(call, MEMORIES_INVALID, where, "remove the key",
-                               "a site of the Memories Server does not accept the key `%s`", keys[i]);
+                               "a site that routes to the Memories Server does not accept the key `%s`", keys[i]);
     reader->spec->failed |= json_set_int(site, "to", port);
     return MEMORIES_OK;
 }
@@ -91,13 +91,13 @@ static int32_t check_repetition(const struct reader *reader, json_object *site, 
             return plugin_fail(
                 call, MEMORIES_INVALID, where,
                 !i && asked_for(reader->spec, "domain")
-                    ? "list the name only once: the key `domain` is shorthand for a site with this name, so remove "
-                      "`domain`"
-                    : "list the name only once, or give each site that uses the name a different `path`",
+                    ? "list the host name only once: the key `domain` already creates a site with this host name, "
+                      "so remove `domain`"
+                    : "list the host name only once, or give each site that uses the host name a different `path`",
                 "%s%s is listed twice", name, path ? path : "");
         if (!json_equal(json_get(other, "certificate"), json_get(site, "certificate")))
             return plugin_fail(call, MEMORIES_INVALID, where,
-                               "give all sites with this name the same `certificate`, or none",
+                               "give all sites with this host name the same `certificate`, or none",
                                "%s has a different certificate in an earlier site", name);
     }
     return MEMORIES_OK;
@@ -145,7 +145,7 @@ static int32_t read_redirect(struct spec *spec, json_object *site, const char *w
     if (json_count(names) == 1 && json_has_string(names, target))
         return plugin_fail(spec->call, MEMORIES_INVALID, where,
                            "add the names that should be redirected to the site's list `names`",
-                           "%s is the site's only name, so nothing is redirected", target);
+                           "%s is the site's only host name, so there is no other name to redirect to it", target);
     json_object *ordered = json_set_new_array(site, "names");
     spec->failed |= (json_has_string(names, target) && json_add_string(ordered, target)) ||
                     json_add_missing(ordered, names) || json_set_string(site, "redirect_to", target);
@@ -193,8 +193,8 @@ static int32_t settle_redirects(struct spec *spec)
         const char *name = find_loop(spec, json_get_string(json_at(sites, i % count), "redirect_to"), path ? path : "");
         if (name)
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                               "choose the host name that should serve the content, and list it in a site whose "
-                               "`redirect_to` is either absent or set to that same host name",
+                               "choose one host name to serve the content; in the site that lists that name, remove "
+                               "`redirect_to` or set it to that name",
                                "the redirects form a loop: %s%s redirects back to itself", name, path ? path : "");
     }
     for (size_t i = 0; count--;) /* those that only redirect go to the end */

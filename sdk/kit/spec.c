@@ -168,7 +168,8 @@ int32_t spec_finish(struct spec *spec)
     balancer_introduce_peers(spec);
     if (json_get(json_get(spec->config, "network"), "acme") &&
         !json_get(json_get(spec->document, "load_balancer"), "acme"))
-        spec_warn(spec, "network.acme has no effect: no name in network.domain or network.sites needs a certificate");
+        spec_warn(spec, "network.acme has no effect: no host name in network.domain or network.sites needs a "
+                        "certificate to be ordered");
     spec->failed |= copy_member(spec->document, "monitoring", spec->config, NULL);
     spec->failed |= copy_member(spec->document, "logging", spec->config, NULL);
     spec->failed |= json_set(spec->document, "warnings", json_ref(spec->warnings));

@@ -83,7 +83,8 @@ static void await_route(struct http_router *router, const char *address, const a
 
 static char *explain_route(struct http_router *router, const char *address, int port, int *error_number)
 {
-    return strdup("a placeholder node is used, because the request has no `nodes`");
+    return strdup("the request has no field `nodes`, so the call uses a placeholder node, which can't be "
+                  "reached");
 }
 
 /* ---- The command line -------------------------------------------------------------------------------------------- */

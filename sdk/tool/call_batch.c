@@ -161,8 +161,12 @@ int caller_find_outputs(struct caller *caller, const char *key, json_object **ou
 static int refuse_key(const struct caller *caller, const char *key, memories_error **error)
 {
     AUTO_FREE char *keys = json_join(caller->resources, "key", ", ", SIZE_MAX);
-    error_set(error, MEMORIES_INVALID, "the plugin's slot `lower` returns no resource with the key \"%s\"", key);
-    error_hint(error, "give the operation's `type` too, or use one of these keys: %s", keys ? keys : "");
+    error_set(error, MEMORIES_INVALID,
+              "the key \"%s\" matches none of the resources that the plugin's slot (function) `lower` "
+              "returns",
+              key);
+    error_hint(error, "add the field `type` to the operation in the request, or use one of these resource keys: %s",
+               keys ? keys : "");
     return MEMORIES_INVALID;
 }
 
@@ -176,9 +180,11 @@ static int add_outputs(struct caller *caller, json_object *operation, memories_e
     if (!outputs && !text_equals(caller->slot, "destroy"))
         return error_with_hint(
             error, MEMORIES_NOT_FOUND,
-            "call the slot `create` first, with the same --state-dir, or add the resource's `outputs` to "
-            "the request",
-            "slot %s requires the outputs of the resource %s, which does not exist", caller->slot, key);
+            "first create the resource by calling the slot `create` with the same --state-dir, or add "
+            "the resource's `outputs` to the request",
+            "the plugin function (slot) %s needs the outputs of the resource %s, but that resource does "
+            "not exist",
+            caller->slot, key);
     return json_set_optional_ref(operation, "outputs", outputs) ? error_no_memory(error) : 0;
 }
 
@@ -200,10 +206,11 @@ static int complete_from_resource(struct caller *caller, json_object *operation,
     if (!json_get(operation, "inputs") && add_inputs(caller, operation, resource, &absent, error))
         return MEMORIES_FAILED;
     if (absent && (is_create || text_equals(caller->slot, "update")))
-        return error_with_hint(error, MEMORIES_NOT_FOUND,
-                               "create that resource first, with the same --state-dir, or add the `inputs` to the "
-                               "request",
-                               "the inputs of %s refer to the resource %s, which has no outputs", key, absent);
+        return error_with_hint(
+            error, MEMORIES_NOT_FOUND,
+            "first create the referenced resource, with the same --state-dir, or add the field `inputs` "
+            "to the operation in the request",
+            "the inputs of %s refer to the resource %s, which has no outputs", key, absent);
 
     if (is_create || text_equals(caller->slot, "read") || json_get(operation, "outputs"))
         return 0;

@@ -21,7 +21,8 @@ int caller_blame(const struct caller *caller, const char *slot, memories_error *
 {
     int code = error_move(error, problem);
     memories_error *context = NULL;
-    error_set(&context, code, "slot %s was not called, because its prerequisite %s failed", caller->slot, slot);
+    error_set(&context, code, "the plugin function (slot) %s was not called, because its prerequisite %s failed",
+              caller->slot, slot);
     error_chain(error, context);
     return code;
 }
@@ -62,7 +63,7 @@ static json_object *ask(struct caller *caller, const char *slot, json_object *re
     memories_error *problem = NULL;
     call_instance_document(caller->plugin, &caller->environment, slot, caller->instance, owned, &result, &problem);
     if (!problem && !result)
-        error_set(&problem, MEMORIES_INTERNAL, "slot %s returned no result", slot);
+        error_set(&problem, MEMORIES_INTERNAL, "the plugin function (slot) %s returned no result", slot);
 
     if (problem)
         caller_blame(caller, slot, problem, error);
@@ -116,7 +117,9 @@ static json_object *choose_again(struct caller *caller, memories_error **error)
     AUTO_JSON json_object *answer = ask(caller, "prepare", request_with(caller, planned_spec(caller), previous), error);
     json_object *choices = json_get_object(answer, "choices");
     if (!choices) {
-        error_set(error, MEMORIES_INTERNAL, "the result of the slot `prepare` has no object `choices`");
+        error_set(error, MEMORIES_INTERNAL,
+                  "the result of the plugin function (slot) `prepare` lacks the field `choices`, which must be "
+                  "an object");
         return NULL;
     }
 
@@ -238,7 +241,7 @@ static int add_first_node(struct caller *caller, json_object *request, memories_
     if (!outputs)
         return error_with_hint(error, MEMORIES_NOT_FOUND,
                                "call the slot `create` first, or add the field `resource` to the request",
-                               "slot %s requires a node, but no node exists", caller->slot);
+                               "the plugin function (slot) %s requires a node, but no node exists", caller->slot);
 
     int failed = json_fill(request, JSON_OBJECT("resource", JSON_REF("name", json_get(node, "node")),
                                                 JSON_REF("key", json_get(node, "key")), JSON_TEXT("state", "ready"),

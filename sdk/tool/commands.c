@@ -22,7 +22,7 @@ static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
     [TOOL_OPTION_CHANGE] = { "change", "KEY=VALUE",
                              "with --live: the configuration change to apply when testing an update" },
     [TOOL_OPTION_ADDRESS] = { "address", "URL",
-                              "check a provider's object storage at this address instead of its machines" },
+                              "test the provider's object storage at this URL, instead of testing its machines" },
     [TOOL_OPTION_LOG_IN] = { "log-in", NULL,
                              "log in to a machine and check it (for providers that create real machines)" },
     [TOOL_OPTION_ONLY] = { "only", "CASE[,CASE...]", "run only these cases" },

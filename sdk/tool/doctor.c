@@ -393,7 +393,7 @@ static const char *state_text(const char *state)
 {
     static const struct {
         const char *state, *text;
-    } texts[] = { { "used", "contains the plugin and comes first: this file is used" },
+    } texts[] = { { "used", "contains the plugin and is the first such directory, so its file is used" },
                   { "shadowed", "also contains the plugin, but an earlier directory takes precedence" },
                   { "without", "has no such file" },
                   { "missing", "does not exist" },

@@ -217,8 +217,9 @@ static int refuse_scaffold(const struct tool_request *request, const char *subje
                                  "--language: \"%s\" is neither c nor python; for other languages see "
                                  "docs/sdk/plugins-any-language.md",
                                  language);
-    return tool_report_usage(request, "for a hosting company, use `new driver`; for any other provider in Python, copy "
-                                      "examples/plugins/provider-sheet.exec, which is installed with the manual");
+    return tool_report_usage(
+        request, "Python templates exist only for `new driver` (a hosting company's API) and `new topology`; "
+                 "for a provider, copy examples/plugins/provider-sheet.exec, installed with the manual");
 }
 
 static void set_dates(struct project *project)

@@ -222,9 +222,10 @@ static int delete_pages(struct request *request, struct purge *purge)
 static int check_ends(const struct period *period, const char *name, struct problem *problem)
 {
     if (period && period->begins_us == INT64_MIN && period->ends_us == INT64_MAX)
-        return problem_invalid(problem, name,
-                               "nothing is deleted, because the filter's time period is open at both ends; give a "
-                               "start or an end");
+        return problem_invalid(
+            problem, name,
+            "nothing is deleted, because the filter's time period has neither a start nor an end; give "
+            "at least one of them");
     return 0;
 }
 

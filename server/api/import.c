@@ -44,9 +44,9 @@ static void tally(struct import *import, const struct record *record)
                    record->note.id);
     if (is_renamed && import->policy != EXISTING_BOTH)
         input_warn(input, WARNING_RENAMED,
-                   "another note already has this row's numeric id, so both are kept, and this row gets the id "
-                   "\"%.80s\"; to correct notes, edit an export and import it (with the setting `defaults: "
-                   "\"1.0\"`, the row replaces the note)",
+                   "this row's numeric id belongs to another note, so the row is added with the id \"%.80s\"; "
+                   "to correct existing notes, edit an export and import it (with the setting `defaults: "
+                   "\"1.0\"`, such a row replaces the note)",
                    record->note.id);
 }
 

@@ -59,8 +59,8 @@ static bool keeps_cells(struct import *import, const struct record *record, stru
 
     input->line = record->line;
     input_warn(input, WARNING_NUMBERS_STORED,
-               "the note \"%.80s\" is left unchanged: it differs from this row only in that its numbers are "
-               "stored as text",
+               "the note \"%.80s\" is left unchanged: the only difference from this row is that the stored "
+               "note has its numbers as text",
                stored->id);
     return true;
 }

@@ -85,8 +85,10 @@ int import_read_options(struct import *import)
         return problem_invalid(&request->problem, "existing", "\"%.60s\" is not valid; use `replace`, `keep` or `both`",
                                policy);
     if (text_equals(options->text_name, ""))
-        return problem_invalid(&request->problem, "text",
-                               "name the column or property that contains the text of the notes");
+        return problem_invalid(
+            &request->problem, "text",
+            "set the parameter `text` to the name of the column or property that contains the text of "
+            "the notes");
 
     return date_style_parse(request_parameter(request, "dates"), request_parameter(request, "zone"), &options->dates,
                             &request->problem);

@@ -169,7 +169,8 @@ static int answer_page(struct request *request, struct listing *listing, bool is
 
     struct warnings warnings = { 0 };
     if (is_limit_cut)
-        api_warn(&warnings, "the limit was reduced to %d; follow the link to the next page", LIMIT_MAX);
+        api_warn(&warnings, "the page size limit was reduced to %d; follow the link to the next page for more notes",
+                 LIMIT_MAX);
     api_warn_of_filter(&warnings, &listing->filter, "left out of this page");
     api_add_warnings(page.answer, &warnings);
     buffer_add(page.answer, "}");
@@ -197,7 +198,8 @@ static int list_notes(struct request *request)
     if (request->is_for_all_spaces && (!is_bulk || format != BULK_JSON_LINES || listing.after))
         return problem_invalid(
             &request->problem, "space",
-            "space=* requires an export with f=jsonl, and can't be combined with the parameter `after`");
+            "space=* (all spaces) is allowed only in an export with f=jsonl, and can't be combined with "
+            "the parameter `after`");
 
     return is_bulk ? bulk_export(request, format, &listing, count)
                    : answer_page(request, &listing, request_parameter(request, "limit") && count > LIMIT_MAX);
@@ -205,7 +207,7 @@ static int list_notes(struct request *request)
 
 /* ---- Several notes at once ---- */
 
-#define BULK_HINT "send any number of notes as JSON Lines, with Content-Type: application/x-ndjson"
+#define BULK_HINT "to send any number of notes, use JSON Lines, with Content-Type: application/x-ndjson"
 
 struct transaction {
     struct change changes[CHANGES_MAX];

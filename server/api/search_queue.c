@@ -9,7 +9,8 @@
 #include "common/service/http/service.h"
 #include "server/store/store.h"
 
-_Static_assert(SEARCHES_RUNNING_MAX + SEARCHES_BUILDING_MAX < READERS_MAX, "other reads need readers too");
+_Static_assert(SEARCHES_RUNNING_MAX + SEARCHES_BUILDING_MAX < READERS_MAX,
+               "searches must leave some of the store's readers free for other reads");
 _Static_assert(READERS_MAX + 2 * SEARCHES_WAITING_MAX < SERVICE_REQUESTS_MAX, "and threads");
 
 void search_queue_init(struct search_queue *queue, int running_max, int64_t burst_ms)

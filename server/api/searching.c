@@ -62,13 +62,13 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
     warnings.count = 0;
     if (searched->is_limit_cut)
         api_warn(&warnings,
-                 "the limit was reduced: a search returns at most %d hits; narrow it with a filter, or "
-                 "list the notes",
+                 "the requested limit was reduced, because a search returns at most %d hits; narrow the search with a "
+                 "filter, or list the notes instead",
                  LIMIT_MAX);
     else if (searched->outcome.is_at_limit)
         api_warn(&warnings,
-                 "there may be more matches: a search returns at most %d hits; narrow it with a filter, "
-                 "or list the notes",
+                 "there may be more matches: a search returns at most %d hits; narrow the search with a "
+                 "filter, or list the notes instead",
                  LIMIT_MAX);
     if (searched->outcome.is_page_cut)
         api_warn(&warnings, "this page has fewer hits than the limit, because its notes are large; request the next "

@@ -115,7 +115,8 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
     if (result)
         return problem_set(problem, SERVER_IS_OFF, "no_answer",
                            "the Memories Server did not respond (%s); %s. " START_ADVICE, cause,
-                           post_is_misdirected(post, result) ? "nothing has changed" : "a change may have been made");
+                           post_is_misdirected(post, result) ? "nothing has changed"
+                                                             : "the request may already have changed the notes");
     struct json_span answer = { post->answer.data, post->answer.length };
     long status = number_of(post, CURLINFO_RESPONSE_CODE);
     if (status == 202 && !answer.length)
@@ -128,7 +129,7 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
     if (status >= 500) /* as of a gateway whose server has yet to start */
         return problem_set(problem, SERVER_IS_OFF, "refused",
                            "the Memories Server responded with status %ld: %s. " START_ADVICE, status,
-                           reason ? reason : "it is not ready");
+                           reason ? reason : "the server is not ready");
     return problem_set(
         problem, 502, "refused", "the Memories Server responded with status %ld: %s", status,
         reason ? reason : "the response is not an MCP message; check the URL, and check that the server has started");

@@ -126,8 +126,9 @@ static int refuse_file(const struct input *input, const char *start, struct prob
                                "the file is not text, or is UTF-16 without a byte order mark; save it as CSV UTF-8");
     if (*start == '{' || *start == '[')
         return problem_invalid(problem, NULL, "this is JSON, not CSV; %s",
-                               input->options.gives_no_advice ? "give the file the extension .json"
-                                                              : "send it as application/x-ndjson");
+                               input->options.gives_no_advice
+                                   ? "give the file the extension .json"
+                                   : "send the file with Content-Type: application/x-ndjson");
     if (!length)
         return problem_invalid(problem, NULL, "the file is empty; a table needs a header with the column \"text\"");
     problem_invalid(problem, "text", "the table has no column \"%.60s\" (its first line is: %.*s)",

@@ -241,8 +241,9 @@ static int assume_zone(const char *text, const struct date *date, const struct c
     *zone = (struct zone){ offset < 0 ? '-' : '+', abs(offset) / 60, abs(offset) % 60 };
     if (change[1].local_minute - minute <= abs(leap))
         input_warn(input, WARNING_CLOCK_CHANGE,
-                   "the clocks of %s %s \"%.60s\"; the UTC offset from before the clock change is used", style->zone,
-                   leap > 0 ? "skip" : "repeat", text);
+                   "the clocks of %s %s \"%.60s\" because of a clock change; the UTC offset from before the "
+                   "change is used",
+                   style->zone, leap > 0 ? "skip" : "repeat", text);
     return 0;
 }
 

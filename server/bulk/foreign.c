@@ -136,7 +136,7 @@ static const char *find_owner(const struct tag_list *owners, const char *name, c
         return owner;
     if (count)
         input_warn(input, WARNING_NO_OWNER,
-                   "an imported relation gets no %s, because the imported memories have several different "
+                   "an imported relation gets no tag %s, because the imported memories have several different "
                    "values for that field; make a separate export for each value",
                    name);
     return NULL;

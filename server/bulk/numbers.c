@@ -135,7 +135,7 @@ static const char *find_hindrance(const struct input *input)
     if (input->options.numbers != NUMBERS_DEFAULT)
         return NULL;
     if (input->is_exported)
-        return "is stored as text, because an export is imported unchanged";
+        return "is stored as text, because the values of an exported file are imported unchanged";
     return input->options.converts_numbers ? NULL : "is stored as text, which a range filter can't compare";
 }
 
@@ -170,8 +170,8 @@ static void settle_column(struct column_numbers *column, struct settlement *sett
 
     if (counts[CELL_UNIT] || counts[CELL_CODE])
         add_remark(&settlement->unreadable, column, &examples[counts[CELL_UNIT] ? CELL_UNIT : CELL_CODE],
-                   "is not a number, so the column stays as it is written, and a range filter can't compare such "
-                   "cells");
+                   "is not a number, so the cells of this column are stored as written, and a range filter "
+                   "can't compare cells like this one");
     else if ((column->code_bytes || is_mostly_text) && style == NUMBERS_DEFAULT)
         add_remark(&settlement->doubtful, column, &column->local,
                    "may not be meant as a number, and is stored as text");

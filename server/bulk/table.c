@@ -11,7 +11,7 @@
 #include "server/notes/place.h"
 
 #define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
-#define AXES_ADVICE "if the columns X and Y are not coordinates, name them tag.X and tag.Y"
+#define AXES_ADVICE "if the columns X and Y are not coordinates, rename them to tag.X and tag.Y to import them as tags"
 
 /* ---- Rows ---- */
 

@@ -268,7 +268,10 @@ static int receive_reply(struct client *client, struct call *call, bool is_strea
             return status;
     }
     if (reply->is_unsent)
-        return unsent(client, "the gateway can't connect to that server, or does not trust its certificate", problem);
+        return unsent(client,
+                      "the gateway can't connect to the upstream server, or does not trust that server's "
+                      "certificate",
+                      problem);
     return 0;
 }
 

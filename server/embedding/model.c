@@ -56,7 +56,7 @@ int model_read_list(const char *json, size_t length, struct model *model, struct
             continue;
         if (copy_name(&members.id, model->name) && copy_name(&members.vectors, model->mark))
             return 0;
-        return unreadable("a name of 1 to 256 bytes in \"id\" or \"vectors\"", problem);
+        return unreadable("a valid model name (1 to 256 bytes) in the field \"id\" or \"vectors\"", problem);
     }
     return 0;
 }
@@ -71,7 +71,8 @@ static int read_vector(struct json_reader *reader, int64_t index, struct note *n
     struct json_reader number = json_member_reader(&members.index), vector = json_member_reader(&members.embedding);
     if ((members.index.value.length && !json_reader_integer(&number, &index)) || index < 0 ||
         (uint64_t)index >= count || notes[index].vector)
-        return unreadable("a distinct \"index\" of an input text in each item", problem);
+        return unreadable("a unique field \"index\" in each item, giving the position of the item's input text",
+                          problem);
     int status = vector_read(&vector, arena, &notes[index].vector, &notes[index].dimensions, problem);
     if (status && status < 500)
         return problem_set(problem, 422, "invalid_vector", "the model's vector can't be used: %s", problem->message);

@@ -19,7 +19,8 @@
 #define NESTED_DELETIONS 20
 _Static_assert(2 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_DELETIONS + NESTED_DELETIONS <=
                    OPERATIONS_MAX,
-               "a transaction has the head, a receipt, its changes, and the deletions of their embeddings");
+               "an etcd transaction must fit the head key, a receipt, all changes, and the deletions of "
+               "their embeddings");
 
 #define ATTEMPTS_MAX 20 /* from the third on, another client has created or deleted one of the notes since the last */
 
@@ -230,7 +231,9 @@ static int explain_refusal(struct transaction *transaction, const struct change 
             return problem->status;
     }
     transaction->is_outdated = true;
-    return problem_set(problem, 503, "unavailable", "other clients keep creating and deleting these notes; try again");
+    return problem_set(problem, 503, "unavailable",
+                       "the write keeps conflicting with other clients that create and delete the same notes; try "
+                       "again");
 }
 
 /* Only etcd's lost answer knew which notes were there before. */

@@ -44,7 +44,7 @@ int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *pro
         return 0;
     return problem_set(problem, 507, "no_space",
                        "etcd uses %" PRId64 " of its %" PRId64
-                       " MiB, and %s are only written up to %d %%" ETCD_FULL_ADVICE,
+                       " MiB, and the server stops writing %s when etcd is %d %% full" ETCD_FULL_ADVICE,
                        used_bytes >> 20, etcd->quota_bytes >> 20, for_embeddings ? "embeddings" : "notes", percent);
 }
 

@@ -43,7 +43,8 @@ static int take_gap(const struct reply *reply, const char *code, struct problem 
 {
     if (text_equals(code, LOG_FORGOTTEN))
         return problem_set(problem, 410, LOG_FORGOTTEN,
-                           "the primary server no longer has the records of deletions that this server missed");
+                           "this replica has missed deletions of notes, and the primary server no longer has a record "
+                           "of them");
     if (reply->is_replaced)
         return problem_set(problem, 410, LOG_REPLACED, "the primary's notes were restored from a backup, or discarded");
     return problem_set(problem, 410, "gone",

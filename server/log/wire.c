@@ -298,8 +298,10 @@ static int read_page(struct json_reader *reader, struct page *page, struct probl
     for (size_t i = 0; i < page->batch.count; i++) {
         int64_t revision = page->batch.changes[i].note.revision;
         if (!revision || revision > page->reached.revision)
-            return problem_invalid(problem, "changes",
-                                   "expected each change to have a revision no higher than the revision of the page");
+            return problem_invalid(
+                problem, "changes",
+                "a change in the page has no revision, or a higher revision than the page's own field "
+                "\"revision\"");
     }
     return 0;
 }

@@ -67,8 +67,8 @@ int guard_judge(struct guard *guard, const struct options *options, const struct
     if (!api->awaits_notes)
         return 0;
     fprintf(stderr,
-            "memories-server: %s has no notes; waiting for them to be restored, or for --begin to create an "
-            "empty store\n",
+            "memories-server: %s has no notes; waiting until a backup is restored, or until "
+            "memories-server --begin creates an empty store\n",
             options->data);
     return plan_routes(guard, arena, problem);
 }

@@ -206,8 +206,9 @@ static void check_addresses(const struct options *options)
     const char *option = options->primary ? "--primary" : "--etcd";
     struct endpoint upstream = check_endpoint(option, options_upstream(options));
     if (!options->authority && !endpoint_is_loopback(&upstream))
-        wrong_usage("%s: %s is not on loopback, so it needs TLS: give --gateway and --authority", option,
-                    upstream.host);
+        wrong_usage("%s: %s is not a loopback address, so the connection needs TLS: give --gateway and "
+                    "--authority",
+                    option, upstream.host);
     if (options->authority && !options->upstream_name && upstream.family != AF_UNSPEC)
         wrong_usage("%s: HAProxy verifies only the host names in a certificate, not IP addresses: give "
                     "--upstream-name with the host name",

@@ -92,7 +92,7 @@ static int check_filter(struct json_span filter, bool has_id, struct problem *pr
     }
     if (!has_id && !json_value_count(filter))
         return problem_invalid(problem, "id",
-                               "the id of a memory or a filter is required; use the tool `recall` to find the id");
+                               "give either a filter or the id of a memory; use the tool `recall` to find the id");
     return 0;
 }
 

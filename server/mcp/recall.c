@@ -33,7 +33,8 @@ static int read_part(const struct json_member *member, struct recall *recall, st
         !text_is_listed(recall->part, (const char *[]){ "place", "time", "tags", NULL }))
         return problem_invalid(
             problem, member->name,
-            "this argument must be `place`, `time`, `tags` or `text`, and requires the argument `id`");
+            "the argument `part` must be `place`, `time`, `tags` or `text`, and requires the argument "
+            "`id`");
     return 0;
 }
 
@@ -103,8 +104,8 @@ static int answer_with_note(const struct note *note, void *context, struct probl
         buffer_add(recall->result, "]");
         buffer_add(&hint,
                    excerpt.is_cut
-                       ? "This is only a part of the memory. To read a truncated place or tags, repeat the call with "
-                         "\\\"part\\\" set to place or tags. "
+                       ? "This is only a part of the memory. If its place or its tags are truncated, repeat the call "
+                         "with the argument \\\"part\\\" set to `place` or `tags`. "
                        : "");
     }
     end_result(recall->result, excerpt.next_offset, &hint);
@@ -188,8 +189,8 @@ static void answer_with_hits(struct recall *recall, struct searched *searched)
     api_add_caveats(recall->result, searched);
     if (cut_count)
         buffer_printf(&hint,
-                      "Truncated to fit: %zu of these memories. To read one in full, call `recall` with only its "
-                      "id. ",
+                      "Truncated to fit the response: %zu of these memories. To read one in full, call `recall` "
+                      "with only its id. ",
                       cut_count);
     if (recall->query.limit > recall->limit)
         buffer_printf(&hint, "The limit was reduced to %d. ", RECALL_LIMIT_MAX);

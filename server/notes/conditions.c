@@ -276,8 +276,10 @@ static int read_member(struct reading *reading, size_t member, struct filter *fi
         return box ? box_read(&reading->reader, reading->arena, box, problem) : problem_no_memory(problem);
     }
     if (json_reader_peek(&reading->reader) == JSON_KIND_OBJECT)
-        return member_mismatch(
-            &reading->reader, "a period with its ends included, such as \"../2026-04-30\" or \"2026-05/..\",", problem);
+        return member_mismatch(&reading->reader,
+                               "a time period as a string, such as \"../2026-04-30\" or \"2026-05/..\" (both ends are "
+                               "inclusive),",
+                               problem);
     struct period *period = arena_take(reading->arena, 1, sizeof *period);
     const char *text;
     *(member == CREATED ? &filter->created : member == UPDATED ? &filter->updated : &filter->period) = period;

@@ -182,7 +182,8 @@ static int unknown_type(struct json_span name, struct problem *problem)
 {
     if (json_span_is(name, "Feature") || json_span_is(name, "FeatureCollection"))
         return problem_invalid(problem, "type",
-                               "a %.*s is not a geometry; give only the value of a feature's field \"geometry\"",
+                               "a %.*s is not a geometry; give only the object that is in the field \"geometry\" of a "
+                               "GeoJSON feature",
                                SPAN_SHOWN(name));
     return problem_invalid(problem, "type",
                            "a geometry needs one of the types Point, MultiPoint, LineString, MultiLineString, Polygon, "

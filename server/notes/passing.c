@@ -246,7 +246,7 @@ void filter_explain(const struct filter *filter, const struct note *note, struct
     else
         problem_invalid(reason, NULL,
                         "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which may or may not mean "
-                        "\"%.40s\"; add the tag's spelling to the filter, or write numbers in notes and filters like "
-                        "1200.5, without quotes",
+                        "\"%.40s\"; add the value to the filter as it is spelled in the tag, or write numbers in "
+                        "notes and filters like 1200.5, without quotes",
                         found->name, note->id, found->value, wanted->value);
 }

@@ -107,11 +107,11 @@ static const char *take_offset(const char **at, int64_t *us)
     if (take(at, "Zz"))
         return NULL;
     if (**at == ' ' && is_digit((*at)[1]))
-        return "its UTC offset has no sign; in a URL, write + as %2B";
+        return "the time's UTC offset has no sign; in a URL, write + as %2B";
     int hours, minutes = 0;
     if (!take(at, "+-") || !digits_read(at, 2, &hours) ||
         ((take(at, ":") || is_digit(**at)) && !digits_read(at, 2, &minutes)) || hours >= 24 || minutes >= 60)
-        return "it must end with a time zone: Z for UTC, or an offset such as +02:00";
+        return "the time must end with a time zone: Z for UTC, or an offset such as +02:00";
     *us = (hours * 60 + minutes) * (is_behind ? -MINUTE_US : MINUTE_US);
     return NULL;
 }
@@ -162,7 +162,7 @@ static const char *read_ends(const char *text, struct moment *first, struct mome
     *last = *first;
     if (error || (slash && (error = read_moment(slash + 1, strlen(slash + 1), true, last))))
         return error;
-    return first->begins_us > last->ends_us ? "it ends before it begins" : NULL;
+    return first->begins_us > last->ends_us ? "the period ends before it begins" : NULL;
 }
 
 static int not_a_time(const char *text, const char *error, struct problem *problem)

@@ -227,7 +227,7 @@ static void add_steps(struct bounding *bounding, const uint64_t *some, const uin
 /* The notes up to CONTEXT_NOTES away from those of a bitmap, for one of its words. */
 static inline uint64_t context_of(uint64_t before, uint64_t bits, uint64_t behind)
 {
-    _Static_assert(CONTEXT_NOTES == 2, "each distance has its shifts");
+    _Static_assert(CONTEXT_NOTES == 2, "the bit shifts below are written for CONTEXT_NOTES == 2");
     return bits << 1 | before >> 63 | bits << 2 | before >> 62 | bits >> 1 | behind << 63 | bits >> 2 | behind << 62;
 }
 

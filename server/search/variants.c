@@ -16,7 +16,8 @@
 #define TYPO_LETTERS_MAX 24
 #define STEMS_REQUIRED_MAX 32
 
-_Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN, "the index finds each prefix");
+_Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN,
+               "the shortest prefix that a search uses must be long enough for the index to find");
 
 static const enum section_kind word_sections[] = { SECTION_WORDS, SECTION_TAG_WORDS };
 

@@ -12,7 +12,7 @@ static int check_role(const struct store *store, enum store_role role, struct pr
 {
     if (store->role == role)
         return 0;
-    return problem_set(problem, 500, "store_failed", "only the store of a %s can be changed in this way",
+    return problem_set(problem, 500, "store_failed", "this kind of change is allowed only on the store of a %s server",
                        role == STORE_PRIMARY ? "primary" : "replica");
 }
 

@@ -154,7 +154,7 @@ static int check_point(struct reader *reader, const struct point *present, const
     if (MAX(asked->revision, asked->began) < reader->state.forgotten)
         return problem_set(problem, 410, "changes_forgotten",
                            "the deletions up to revision %" PRId64
-                           " are no longer recorded; start again at revision 0, and send the history value of each "
+                           " are no longer recorded; start again at revision 0, and send the field \"history\" of each "
                            "response with the next request",
                            reader->state.forgotten);
     return 0;

@@ -68,7 +68,7 @@ static int write_copy(struct database *source, const struct stat *owner, const c
         return files_problem(problem, "open the directory", target);
     int status = fill_directory(source, owner, directory, target, problem);
     if (!status && files_sync_parent(directory))
-        status = files_problem(problem, "sync the directory above", target);
+        status = files_problem(problem, "sync the parent directory of", target);
     if (status) {
         unlinkat(directory, DATABASE_FILE, 0);
         rmdir(target);
@@ -115,7 +115,7 @@ static int settle_log(const char *path, bool *needs_log, struct problem *problem
         bool is_stuck = (code & 0xff) == SQLITE_FULL || (code & 0xff) == SQLITE_IOERR;
         *needs_log = is_stuck || moved < pages;
         database_fail(&source, is_stuck ? SQLITE_OK : code);
-        status = files_database_problem(&source, "empty the log of", path, problem);
+        status = files_database_problem(&source, "checkpoint the write-ahead log of", path, problem);
         if (is_stuck || !*needs_log || clock_monotonic_ms() >= deadline_ms)
             break;
     }
@@ -142,7 +142,7 @@ static int link_files(int store, bool needs_log, const struct stat *owner, const
     if (directory < 0 || linkat(store, DATABASE_FILE, directory, DATABASE_FILE, 0) ||
         (needs_log && linkat(store, WAL_FILE, directory, WAL_FILE, 0)) || hand_over(directory, owner) ||
         files_sync_parent(directory))
-        return files_problem(problem, "link the store into", target);
+        return files_problem(problem, "hard-link the store's files into", target);
     return 0;
 }
 
@@ -156,8 +156,8 @@ int store_share(const char *directory, const char *target, struct problem *probl
     AUTO_FD int freeze = freeze_begin(store);
     if (freeze < 0 && errno == EPROTO)
         return problem_set(problem, 507, "disk_full",
-                           "there is not enough disk space for a copy of %s, and the running server's release can't "
-                           "make a snapshot without a copy; restart the server, or free some disk space",
+                           "there is not enough disk space for a copy of %s, and the running server's version can make "
+                           "a snapshot only by copying; restart the server, or free some disk space",
                            path);
     if (freeze < 0)
         return files_problem(problem, "freeze", path);

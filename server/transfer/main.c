@@ -101,7 +101,7 @@ static int run(const struct options *options, struct transfer *transfer, struct 
     if (file < 0 || fstat(file, &info))
         return FAIL(problem, "can't open %s: %m", options->file);
     if (options->offset > info.st_size)
-        return FAIL(problem, "--offset: %s is shorter than the offset", options->file);
+        return FAIL(problem, "--offset is beyond the end of the file %s", options->file);
     transfer->source = (struct source){ file, (uint64_t)options->offset, (uint64_t)(info.st_size - options->offset) };
 
     AUTO_JSON json_object *keep = transfer->keep = json_tokener_parse(options->keep ? options->keep : "[]");

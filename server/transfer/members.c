@@ -197,7 +197,8 @@ static const char *advise(const struct transfer *transfer, const struct location
     if (member_store_kind(location))
         return NULL;
     if (!strcmp(location->place, WORKLOAD_VOLUME))
-        return "add workload.keep to the configuration, or make the workload use the data directory %d";
+        return "list the paths to preserve in workload.keep, or make the workload store its files in the "
+               "data directory (written as %d in the configuration)";
     if (*location->place == '.')
         return "for each path that the service's image declares as a VOLUME, give the service a new volume "
                "at that path";

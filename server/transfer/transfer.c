@@ -10,7 +10,7 @@
 int source_read(const struct source *source, void *into, size_t count, uint64_t at, struct problem *problem)
 {
     if (at > source->bytes || count > source->bytes - at)
-        return FAIL(problem, "the data ends too early");
+        return FAIL(problem, "the input ends unexpectedly");
 
     ssize_t got = read_all_at(source->fd, into, count, source->offset + at);
     if (got < 0)

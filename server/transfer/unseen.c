@@ -54,7 +54,7 @@ static int account_kept(struct transfer *transfer, const char *path, struct prob
         SHORT_TEXT(TEXT_BYTES, "paths to the files in %%d/" WORKLOAD_KEPT "/%.*s", (int)strcspn(path, "/"), path),
         SHORT_TEXT(TEXT_BYTES,
                    "the programs would not see files such as %.200s, so add their path to workload.keep, "
-                   "spelled as in the earlier configuration%s",
+                   "exactly as the earlier configuration listed it%s",
                    path, remedy),
         problem);
 }
@@ -90,11 +90,12 @@ int unseen_account(struct transfer *transfer, const struct pax_member *member, c
                    struct problem *problem)
 {
     if (member_is_special(member))
-        return transfer_advise(transfer, "sockets and devices",
-                               SHORT_TEXT(TEXT_BYTES,
-                                          "remove files such as %.200s, or make the program create them in /tmp",
-                                          member->name),
-                               problem);
+        return transfer_advise(
+            transfer, "sockets and devices",
+            SHORT_TEXT(TEXT_BYTES,
+                       "remove sockets and device files such as %.200s, or make the program create them in /tmp",
+                       member->name),
+            problem);
 
     if (member->kind == PAX_SYMBOLIC_LINK && would_dangle(transfer, location, member->link) &&
         transfer_advise(transfer, "targets of absolute links",

@@ -44,7 +44,7 @@ is 'len(d["resources"])' 1
 expect 0 memories-plugin call $sheet destroy --state-dir state
 prints_nothing ls state/sheet
 expect 1 memories-plugin call $sheet power --state-dir state
-contains "$err" 'slot power requires the outputs of node/node1, which does not exist'
+contains "$err" '(slot) power needs the outputs of the resource node/node1, but that resource does not exist'
 
 echo "a node keeps its address from run to run"
 expect 0 memories-plugin call $sheet lower --state-dir state -r '{"spec": {"nodes": [{"name": "new", "bootstrap": {}}, {"name": "node1", "bootstrap": {}}]}}'
@@ -52,7 +52,7 @@ is '*(r["inputs"]["address"] for r in d["resources"])' '192.0.2.2 192.0.2.1'
 
 echo "a shared object, whose machine refers to its network"
 expect 1 memories-plugin call "$fake" create -r '{"operations": [{"key": "node/node1"}]}'
-contains "$err" 'the inputs of node/node1 refer to network'
+contains "$err" 'the inputs of node/node1 refer to the resource network'
 expect 0 memories-plugin call "$fake" create --state-dir state
 states 'network=ready node/node1=ready'
 expect 0 memories-plugin call "$fake" update --state-dir state --print-request
@@ -76,7 +76,7 @@ expect 1 memories-plugin call $sheet prepare
 contains "$err" 'a note of the author'
 contains "$err" "provider-sheet.exec\", line $(grep -n nope $sheet | cut -d: -f1), in prepare"
 expect 1 memories-plugin call $sheet create
-contains "$err" 'slot create was not called, because its prerequisite prepare failed'
+contains "$err" '(slot) create was not called, because its prerequisite prepare failed'
 expect 0 memories-plugin call $sheet read -r '{"operations": [{"key": "a", "type": "sheet.machine"}, {"key": "b", "type": "sheet.machine"}]}'
 states 'a=absent b=absent'
 
@@ -122,7 +122,7 @@ expect 0 memories-plugin call $asker plan -r '{"config": {"first": "mine"}}'
 is 'd["nodes"][0]["name"]' mine
 expect 0 memories-plugin call $asker status
 is 'd["status"]' unavailable
-contains "$out" 'a placeholder node is used'
+contains "$out" 'the call uses a placeholder node'
 contains "$err" 'did you mean `members`?'
 expect 0 memories-plugin call $asker status -r '{"nodes": [{"name": "left", "outputs": {"address": "127.0.0.1"}}]}'
 is 'd["status"]' running

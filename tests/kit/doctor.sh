@@ -33,7 +33,7 @@ case $out in *topology*) fail "of the kind that isn't there nothing is said: $ou
 # What shadows what.
 install init_fails provider-broken.so first/provider-broken.so
 expect 1 doctor broken
-contains "$out" "$test_dir/first contains the plugin and comes first: this file is used"
+contains "$out" "$test_dir/first contains the plugin and is the first such directory, so its file is used"
 contains "$out" "$test_dir/second also contains the plugin, but an earlier directory takes precedence"
 contains "$out" "init-failed: the plugin could not be initialised: /etc/credentials: no credentials: permission denied"
 contains "$out" "log in first"

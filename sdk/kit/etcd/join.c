@@ -43,7 +43,7 @@ static int32_t promote(struct cluster *cluster, const struct member *member, jso
     const char *body = plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID"));
     int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/cluster/member/promote", body, &response);
     if (!code)
-        *waiting = said(cluster, member->name, "is promoted to a voting member", response);
+        *waiting = said(cluster, member->name, "is being promoted to a voting member", response);
     return code;
 }
 

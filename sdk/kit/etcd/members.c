@@ -120,7 +120,7 @@ static void take_health(struct cluster *cluster, struct member *member, const st
     if (complaint)
         member->problem = complaint;
     else if (response->status)
-        member->problem = cluster_format(cluster, "its health check fails (HTTP status %d)", response->status);
+        member->problem = cluster_format(cluster, "the member's health check fails (HTTP status %d)", response->status);
     else
         member->problem = cluster_keep(cluster, http_problem(cluster->call, response));
 }

@@ -159,7 +159,7 @@ static int32_t prepare(void *opened, struct memories_call *call, const char *req
                                         cidr_of(spec));
     if (memories_kit_json_count(nodes) > (size_t)instance->machine_limit)
         return memories_kit_plugin_fail(call, MEMORIES_QUOTA, "config.machine_limit",
-                                        "raise machine_limit, or request fewer nodes",
+                                        "raise `machine_limit` in the configuration, or request fewer nodes",
                                         "%zu nodes are requested, but only %lld machines are allowed",
                                         memories_kit_json_count(nodes), (long long)instance->machine_limit);
     json_object *earlier = memories_kit_json_get_object(memories_kit_json_get(document, "choices"), "nodes");
@@ -373,7 +373,7 @@ static int32_t create_machine(const struct work *work)
 {
     bool known = cloud_find_token(work->instance->deployment, work->operation->token) != NULL;
     if (!known && cloud_count(MACHINE_TYPE) >= work->instance->machine_limit)
-        return fail_operation(work, MEMORIES_QUOTA, "delete a deployment, or raise machine_limit",
+        return fail_operation(work, MEMORIES_QUOTA, "delete a deployment, or raise the setting `machine_limit`",
                               "the maximum number of machines has been reached");
     MEMORIES_KIT_AUTO_JSON json_object *inputs = json_tokener_parse(work->operation->inputs);
     const char *address = memories_kit_json_get_string(inputs, "address");

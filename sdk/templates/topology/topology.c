@@ -189,7 +189,7 @@ static int32_t converge(struct memories_call *call, const char *text)
     long long now_ms = memories_kit_plugin_host->now_ms(call);
     code = ask(call, cluster.members, 1,
                memories_kit_plugin_format(call, "{\"lineage\": \"%lld\", \"notes\": []}", now_ms));
-    return code ? code : wait_for(call, "the notes", "they are being initialized");
+    return code ? code : wait_for(call, "the notes", "the notes are being initialized");
 }
 
 static int32_t status(struct memories_call *call, const char *text)
@@ -224,7 +224,7 @@ static int32_t release(struct memories_call *call, const char *text)
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++)
         may_go |= member->copy.is_current && !memories_kit_json_has_string(leaving, member->name);
     if (!may_go && !memories_kit_json_get_bool(request, "check", false))
-        return wait_for(call, "the other nodes", "their copies of the notes are not up to date yet");
+        return wait_for(call, "the other nodes", "the remaining nodes' copies of the notes are not up to date yet");
     return memories_kit_plugin_result(call, memories_kit_answer_done(NULL));
 }
 

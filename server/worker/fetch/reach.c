@@ -35,8 +35,8 @@ int reach_check(const struct reach *reach, const char *text, struct problem *pro
             return 0;
     }
     return problem_set(problem, 502, "out_of_reach",
-                       "%s is not fetched: it is not under any URL in the configuration; if you trust it, add its "
-                       "URL prefix to the source's `assets_from`",
+                       "%s is not fetched: it is not under any URL in the configuration; if you trust this address, "
+                       "add its URL prefix to the source's `assets_from`",
                        url_shown(text).text);
 }
 

@@ -59,8 +59,8 @@ static bool has_part(const struct url *url, CURLUPart part)
 static const char *check_text(const char *text)
 {
     if (!strncasecmp(text, "s3://", strlen("s3://")))
-        return "is in a bucket that requires an AWS account, usually at the reader's cost; use a catalogue or "
-               "collection whose files have https addresses";
+        return "is in an S3 bucket, which requires an AWS account and usually charges for downloads; use a "
+               "catalogue or collection whose files have https addresses";
     if (strncasecmp(text, "http://", strlen("http://")) && strncasecmp(text, "https://", strlen("https://")))
         return "does not begin with http:// or https://";
     if (strlen(text) > URL_BYTES_MAX)

@@ -53,7 +53,7 @@ int geotiff_open(const char *url, struct allowance *allowance, struct geotiff *g
         return refuse(geotiff, "is not a GeoTIFF", problem);
     /* GDAL would open that file, wherever on this machine it lies. */
     if (GDALGetMetadataItem(geotiff->dataset, "OVERVIEW_FILE", "OVERVIEWS"))
-        return refuse(geotiff, "names another file for its overviews", problem);
+        return refuse(geotiff, "stores its overviews (reduced-resolution images) in a separate file", problem);
     if (GDALDataTypeIsComplex(GDALGetRasterDataType(GDALGetRasterBand(geotiff->dataset, 1))))
         return refuse(geotiff, "has complex numbers", problem);
     return 0;

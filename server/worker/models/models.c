@@ -18,7 +18,8 @@ static const struct model_settings *find_model(struct request *request, const ch
             return &settings->models[i];
         buffer_printf(&names, "%s%s", i ? ", " : "", settings->models[i].name);
     }
-    problem_set(&request->problem, 404, "model_not_found", "there is no model \"%.64s\"; server.models has %s", name,
+    problem_set(&request->problem, 404, "model_not_found",
+                "there is no model \"%.64s\"; the models configured in server.models are: %s", name,
                 names.length ? names.data : "none");
     problem_within(&request->problem, "model");
     return NULL;

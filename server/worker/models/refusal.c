@@ -84,7 +84,7 @@ int refusal_explain(const struct model_settings *model, int status, struct json_
     struct words words = read_words(unwrap(reply), model->key, arena);
     /* With 401, endpoints show parts of the key. */
     if (!*words.message || status == 401)
-        words.message = status == 401 ? "unauthorized" : "it gives no reason";
+        words.message = status == 401 ? "unauthorized" : "no reason given";
     if (is_too_long(&words)) {
         problem_set(problem, 400, "context_length_exceeded",
                     "the input is too long for the model \"%s\" (" WORDS "); shorten it", name, words.message);

@@ -203,7 +203,7 @@ static int refuse_size(int64_t count, struct problem *problem)
 {
     problem_set(problem, 400, "window_too_large",
                 "the box covers about %.1f million pixels of the satellite scene, but a measurement is "
-                "limited to 1024 x 1024 pixels; request a smaller box, or a picture",
+                "limited to 1024 x 1024 pixels; request a smaller box, or request a picture instead",
                 (double)count / 1e6);
     return problem_within(problem, "bbox");
 }

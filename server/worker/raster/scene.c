@@ -61,7 +61,8 @@ static int open_file(struct scene *scene, const char *url, struct scene_file **o
     if (geotiff_open(url, &scene->allowance, &file->geotiff, problem))
         return problem->status;
     if (!grid_of_dataset(file->geotiff.dataset, &file->grid))
-        return problem_set(problem, 502, "bad_source", "%s is not georeferenced; give it a grid with gdalwarp -of COG",
+        return problem_set(problem, 502, "bad_source",
+                           "%s is not georeferenced; convert it to a georeferenced file with gdalwarp -of COG",
                            url_shown(url).text);
     return 0;
 }

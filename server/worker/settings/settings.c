@@ -49,7 +49,8 @@ static int64_t take_number(struct keys *keys, const char *key, int64_t least, in
     json_object *value = take(keys, key, json_type_int, "a whole number");
     int64_t number = json_object_get_int64(value);
     if (value && (number < least || number > most))
-        keys->status = problem_invalid(keys->problem, key, "expected %lld to %lld", (long long)least, (long long)most);
+        keys->status = problem_invalid(keys->problem, key, "expected a whole number from %lld to %lld",
+                                       (long long)least, (long long)most);
     return value && !keys->status ? number : otherwise;
 }
 

@@ -150,9 +150,9 @@ static int find_feature(const struct sources *sources, struct request *request, 
 static int read_note_place(struct request *request, const char **place)
 {
     if (!request->body_bytes)
-        return problem_invalid(
-            &request->problem, NULL,
-            "the server has not sent the note's place; the server and the worker must be of the same release");
+        return problem_invalid(&request->problem, NULL,
+                               "the Memories Server did not send the note's location to the worker; the server and the "
+                               "worker must be of the same release");
     struct json_reader reader = json_reader_of(request->body, request->body_bytes);
     return geometry_read(&reader, &request->arena, place, &request->problem);
 }

@@ -134,16 +134,17 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
         buffer_printf(&list,
                       ",\"%" PRId64
                       "%% of the clear pixels are negative in a band. Unless the area is dark water, the files "
-                      "have the offset applied already: set offset: 0 in the source's configuration\"",
+                      "already include the offset, so it was applied twice: set offset: 0 in the source's "
+                      "configuration\"",
                       statistics->negative * 100 / statistics->clear);
     else if (has_negative_offset(sample) && sample->scene->offset_flag == OFFSET_NOT_APPLIED &&
              isnan(sample->source->recipe.offset))
-        buffer_add(&list, ",\"the offset was applied to the pixel values since earthsearch:boa_offset_applied is "
-                          "false, but that flag is wrong for some scenes: compare the value with those of neighbouring "
-                          "scenes\"");
+        buffer_add(&list, ",\"the offset was added to the pixel values because the scene's flag "
+                          "earthsearch:boa_offset_applied is false, but that flag is wrong for some scenes: compare "
+                          "the result with neighbouring scenes\"");
     if (is_out_of_range(sample))
-        buffer_add(&list, ",\"some pixel values lie outside of -1 to 1, since a band is negative there; they can "
-                          "distort the mean: see `minimum` and `maximum`\"");
+        buffer_add(&list, ",\"some pixels have a computed value outside of -1 to 1, because one of their bands is "
+                          "negative; they can distort the mean: see `minimum` and `maximum`\"");
     answer->failed |= list.failed;
     if (list.length)
         buffer_printf(answer, ",\"warnings\":[%s]", list.data + 1);

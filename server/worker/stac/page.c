@@ -66,7 +66,7 @@ int item_page_follow(const struct item_page *page, const struct buffer *first_bo
     if (!href || page->next.length > LINK_BYTES_MAX)
         return problem_set(problem, 502, "bad_catalogue",
                            "in the response of %s, the link to the next page has no address, or is too long; request a "
-                           "shorter period",
+                           "shorter time period, so that the results fit on one page",
                            url_shown(url->data).text);
 
     AUTO_BUFFER struct buffer former_url = *url, former_body = *body;
@@ -79,8 +79,8 @@ int item_page_follow(const struct item_page *page, const struct buffer *first_bo
     struct json_reader headers = span_enter(link[HEADERS], JSON_KIND_OBJECT);
     if (are_equal(url, &former_url) && are_equal(body, &former_body) && span_next_member(&headers, &name, &value))
         return problem_set(problem, 502, "bad_catalogue",
-                           "%s requires request headers for its next page, which the worker does not send; request a "
-                           "shorter period",
+                           "%s requires extra HTTP headers to get the next page, but the worker does not send them; "
+                           "request a shorter time period, so that the results fit on one page",
                            url_shown(url->data).text);
     return 0;
 }

@@ -70,7 +70,7 @@ static int read_measure(json_object *entry, struct recipe *recipe, struct measur
 
     json_object *bands = json_get(entry, "bands");
     if (json_count(bands) != measure->band_count)
-        return problem_invalid(problem, "bands", "the formula %s requires a list of bands of length %zu", name,
+        return problem_invalid(problem, "bands", "the formula %s requires `bands` to be a list of length %zu", name,
                                measure->band_count);
     int status = 0;
     for (size_t i = 0; !status && i < measure->band_count; i++)
@@ -189,8 +189,9 @@ int recipe_read(json_object *entry, struct recipe *recipe, struct problem *probl
         read_mask(own_or_preset(entry, recipe, "mask"), recipe, problem))
         return problem->status;
     if (!(recipe->collection = name_of(own_or_preset(entry, recipe, "collection"))))
-        return problem_invalid(problem, "collection",
-                               "give the id of one of the catalogue's collections, or set `preset`");
+        return problem_invalid(
+            problem, "collection",
+            "set `collection` to the id of one of the STAC catalogue's collections, or set `preset`");
     return 0;
 }
 

@@ -36,9 +36,8 @@ static int check_asset(struct sample *sample, size_t band, bool is_mask)
             sample->scene->id, name, is_mask ? "`mask`, or set mask: false" : "measures");
     if (!strncmp(url, "s3://", strlen("s3://")))
         return problem_set(&sample->problem, 502, "unsupported_asset",
-                           "the band \"%.60s\" has only an address at s3://%.*s, which requires an AWS account and "
-                           "may be charged to the reader; use a catalogue or collection whose files have https "
-                           "addresses",
+                           "the band \"%.60s\" is available only at s3://%.*s, which requires an AWS account and may "
+                           "charge for downloads; use a catalogue or collection whose files have https addresses",
                            name, (int)strcspn(url + strlen("s3://"), "/?#"), url + strlen("s3://"));
     return 0;
 }

@@ -21,7 +21,7 @@ struct json_reader span_enter(struct json_span value, enum json_kind kind)
 {
     struct json_reader reader = reader_of(value);
     if (!json_reader_enter(&reader, kind))
-        reader.error = "a value of another kind";
+        reader.error = "a JSON value of an unexpected type";
     return reader;
 }
 

@@ -52,10 +52,9 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
 {
     const char *name = request_parameter(request, "measure");
     if (!recipe->measure_count)
-        return problem_invalid(
-            &request->problem, "measure",
-            "this source only lists scenes; to compute measurements, set its `preset` or `measures` in "
-            "the configuration");
+        return problem_invalid(&request->problem, "measure",
+                               "this source can only list satellite scenes; to compute measurements, set `preset` or "
+                               "`measures` in the source's configuration");
     order->measure = name ? recipe_find_measure(recipe, name) : &recipe->measures[0];
     if (!order->measure)
         return unknown_measure(recipe, name, &request->problem);
@@ -63,9 +62,11 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
            order->measure < &recipe->measures[recipe->measure_count - 1])
         order->measure++;
     if (order->measure->formula == FORMULA_COLOR && !order->is_picture)
-        return problem_invalid(&request->problem, "measure",
-                               "the measure \"%.60s\" has only a picture, and no numeric value; request it with f=png",
-                               order->measure->name);
+        return problem_invalid(
+            &request->problem, "measure",
+            "the measure \"%.60s\" produces only a picture, not a numeric value; request the picture "
+            "with f=png",
+            order->measure->name);
     return 0;
 }
 

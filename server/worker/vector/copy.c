@@ -155,8 +155,9 @@ static int check_strays(const struct copying *copying, struct problem *problem)
     if (copying->stray_count * FEATURES_PER_STRAY_MIN <= copying->copy->count)
         return 0;
     return FAIL(problem,
-                "%zu of %zu features are not on Earth, starting with feature number %zu; put the longitude "
-                "or easting first in each position, or set `crs` if the file's reference system is wrong",
+                "%zu of %zu features have coordinates that are not on Earth, starting with feature number "
+                "%zu; put the longitude or easting first in each position, or set `crs` if the file's "
+                "reference system is wrong",
                 copying->stray_count, copying->copy->count, copying->first_stray + 1);
 }
 

@@ -68,7 +68,8 @@ static int fetch_file(const struct download *download, struct problem *problem)
             fetch.status / 100 == 3 ? "redirects are not followed, so give the final address as `url`" : "check `url`");
     if (fetch.total_bytes > DOWNLOAD_BYTES_MAX)
         return problem_set(problem, 502, "reply_too_large",
-                           "the source's file has more than %d MiB; download it, and give it as `path`",
+                           "the source's file has more than %d MiB; download the file yourself, and set the source's "
+                           "`path` instead of its `url`",
                            DOWNLOAD_MIB_MAX);
     AUTO_FD int fd = open(download->new_path.data, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0)

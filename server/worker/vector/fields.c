@@ -287,8 +287,8 @@ int field_parse_value(const struct field *field, const char *text, struct buffer
     case FIELD_DOUBLE:
     case FIELD_FLOAT:
         if (!parse_scalar(field->type, text, line))
-            return problem_invalid(problem, NULL, "\"%.60s\" is not a value of this field, whose type is %s", text,
-                                   type_names[field->type]);
+            return problem_invalid(problem, NULL, "\"%.60s\" is not a valid value for this field, whose type is %s",
+                                   text, type_names[field->type]);
         break;
     default:
         buffer_add_string(line, text);

@@ -23,9 +23,9 @@ static int refuse_choice(GDALDatasetH dataset, const char *name, struct problem 
     if (!names.length)
         return FAIL(problem, "the file has no layer with geometries");
     if (name)
-        return FAIL(problem, "the file has no layer \"%.60s\" with geometries; give `layer` as one of %s", name,
-                    names.data);
-    return FAIL(problem, "the file has several layers; give `layer` as one of %s", names.data);
+        return FAIL(problem, "the file has no layer \"%.60s\" with geometries; set the source's `layer` to one of %s",
+                    name, names.data);
+    return FAIL(problem, "the file has several layers; set the source's `layer` to one of %s", names.data);
 }
 
 static int choose_features(struct layer *layer, const char *name, struct problem *problem)

@@ -58,7 +58,7 @@ refused '{ports: [443]}' 'no service of the deployment listens on port 443'
 contains "$err" "TCP ports: 8080, 6379"
 refused '{ports: [8080, {port: 8080, to: 6379}]}' 'port 8080 is listed twice'
 refused '{ports: [{port: 8436, to: 8080}]}' 'the ports 8435 to 8437 are reserved for memories'
-refused '{ports: [{port: 6379, to: 8080}]}' 'another program on the nodes already uses the first of these two ports'
+refused '{ports: [{port: 6379, to: 8080}]}' 'another program on the nodes already listens on the port to be forwarded'
 refused '{ports: [{port: 8080, check: "/a b"}]}' 'config.network.load_balancer.ports[0].check'
 refused '{ports: [{port: 8080, certificate: site.pem}]}' 'config.network.load_balancer.ports[0].certificate'
 

@@ -78,7 +78,7 @@ class Bridge(unittest.TestCase):
                     answer = json.loads(bridge.stdout.readline())
                     self.assertEqual(bridge.communicate(json.dumps(cancel), PATIENCE_S)[0], "")
         self.assertEqual((answer["id"], bridge.returncode), (2, 0))
-        self.assertIn("may have been made", answer["result"]["content"][0]["text"])
+        self.assertIn("may already have changed", answer["result"]["content"][0]["text"])
 
     def test_it_stands_in_for_a_server_that_hangs(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as listener:

@@ -15,7 +15,7 @@ room() { memories status one --json | number "$1"; }
 stored() { call GET /metrics >/dev/null && sed -n 's/^memories_notes //p' answer; }
 # store SPACE - 250 notes
 store() { case $(call POST "/v1/memories?space=$1" @notes.json) in 20?) ;; *) return 1 ;; esac }
-refuses() { ! store kept && grep -q "notes are only written up to 80 %" answer; }
+refuses() { ! store kept && grep -q "stops writing notes when etcd is 80 % full" answer; }
 fill() {
     for _ in $(seq 20); do refuses && return; done
     fail "it does not fill: $(cat answer)"

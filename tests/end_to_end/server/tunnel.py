@@ -59,7 +59,7 @@ class Tunnel(Case):
         self.check_conditions(replica)
         self.put(replica, "a", "x")
         misled = self.server("--primary", "--primary-token", token, name="another")
-        wait_until(lambda: "does not trust its certificate" in notes_header(misled), "the name to be refused")
+        wait_until(lambda: "does not trust that server's certificate" in notes_header(misled), "the name to be refused")
         primary.stop()
         await_waiting(replica)
         self.assertEqual(texts(replica), {"a": "x"})

@@ -317,7 +317,7 @@ class WithEtcd(WithModel):
         self.member.put("ballast", "x" * 900_000)
         wait_until(lambda: int(self.member.do("maintenance/status")["dbSizeInUse"]) > 900_000, "etcd to count it")
         server = self.server("--etcd", self.member.address, "--etcd-quota-mib", "1")
-        wait_until(lambda: "embeddings are only written up to 70 %" in server.log(), "the log to tell")
+        wait_until(lambda: "stops writing embeddings when etcd is 70 % full" in server.log(), "the log to tell")
         self.assertEqual((self.sent(), gauge(server, "embeddings_waiting")), ([], 1))
 
 

@@ -81,7 +81,7 @@ class Look(unittest.TestCase):
             first = self.look(**asked, limit="1")[name]
             second = self.look(**asked, limit=1, after=first["after"])[name]
             self.assertEqual(first[kind] + second[kind], self.look(**asked, limit=2)[name][kind])
-            self.assertIn('its "after" value', self.result(**asked, limit=1)["structuredContent"]["hint"])
+            self.assertIn("`after` value from its result", self.result(**asked, limit=1)["structuredContent"]["hint"])
 
     def test_many_wordy_sources_stay_within_the_budget(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())

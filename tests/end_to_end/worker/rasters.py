@@ -497,7 +497,7 @@ class BadFiles(Case):
         self.assert_fails(self.measure([self.raster(noise(kind="complex64"), driver="GTiff", options="")]), "complex")
         pointing = self.raster(noise(), driver="GTiff", options="")
         gdal.Open(pointing.path, gdal.GA_Update).SetMetadataItem("OVERVIEW_FILE", self.band.path, "OVERVIEWS")
-        self.assert_fails(self.measure([pointing]), "names another file")
+        self.assert_fails(self.measure([pointing]), "in a separate file")
 
     def test_a_file_that_changes(self):
         def changing(header):
@@ -526,7 +526,7 @@ class BadFiles(Case):
     def test_servers_that_fail(self):
         self.assert_fails(self.measure([self.serve(lambda exchange: exchange.reply(200, self.content))]), "no_ranges")
         self.assert_fails(self.measure([self.band], timeout_ms=0), "504 timeout")
-        self.assert_fails(self.measure([self.band, "s3://bucket/b.tif"]), "out_of_reach.*reader's cost")
+        self.assert_fails(self.measure([self.band, "s3://bucket/b.tif"]), "out_of_reach.*charges for downloads")
         result = self.measure([self.site.url + "/missing?signature=secret"])
         self.assert_fails(result, "/missing returned the status 404")
         self.assertNotIn("secret", result["error"])

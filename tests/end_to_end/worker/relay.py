@@ -240,7 +240,8 @@ class Tunnel(WithWorker, Case):
 
     def test_another_authority_is_not_trusted(self):
         with Server(*self.worker.server_options, "--gateway", "--worker-authority", self.certify()) as server:
-            self.check_error(server.ask("GET", "/v1/sources"), 503, "worker_away", "does not trust its certificate")
+            self.check_error(server.ask("GET", "/v1/sources"), 503, "worker_away",
+                             "does not trust that server's certificate")
 
 
 if __name__ == "__main__":

@@ -254,7 +254,7 @@ class Recorded(unittest.TestCase):
                 "datetime": "2023-10-08T18:02:55.276000Z", "platform": "sentinel-2a", "eo:cloud_cover": 0.000299}))
             self.assertRegex(sentinel["assets"]["nir"]["href"], "/B08.tif$")
             self.assertRegex(features("landsat", "")[0]["assets"]["nir08"]["href"], "^s3://.*SR_B5.TIF$")
-            self.assertIn("charged to the reader",
+            self.assertIn("may charge for downloads",
                           worker.ask("GET", "/v1/sources/landsat/value?bbox=-105.1,40.2").json["error"]["message"])
 
             replay("mixed.reply", "point-page2.reply")

@@ -277,12 +277,12 @@ class Refusals(unittest.TestCase):
         from_wkt({"a": "POINT(1 1)"}, folder, "layers.gpkg", "-update", "-nln", "roads")
         metres = write(folder, "metres.json", geojson(feature(point(155000, 463000))))
         quoted = write(folder, "quoted.json", geojson(feature(point("15.1", "48.6"))))
-        for entry, words in ((source("a", layers), 'give `layer` as one of "wells", "roads"'),
+        for entry, words in ((source("a", layers), '`layer` to one of "wells", "roads"'),
                              (source("a", layers, layer="lakes"), 'no layer "lakes"'),
                              (source("a", layers, layer="roads"),
                               "names no reference system for its coordinates; set `crs`"),
                              (source("a", quoted), "geometries that can't be read"),
-                             (source("a", metres), "1 of 1 features are not on Earth"),
+                             (source("a", metres), "1 of 1 features have coordinates that are not on Earth"),
                              (source("a", metres, crs="/etc/passwd"), "is not a coordinate reference system")):
             worker = Worker({"sources": [entry]}, "--check")
             with self.subTest(words), worker.directory:

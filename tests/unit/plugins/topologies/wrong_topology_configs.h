@@ -226,7 +226,7 @@
       "give the service another name" },
     { "standalone", "{network: {load_balancer: true}, workload: {command: [a]}}", "config.network.load_balancer",
       "the deployment has no TCP port that a balancer could forward to",
-      "remove this key, or declare the ports of your programs" },
+      "remove this key from the configuration, or declare the TCP ports that your programs listen on" },
     { "standalone", "{update: {overlap: true}, workload: {command: [a], ports: [80]}}", "config.update.overlap",
       "two versions can't run at once: no service sets the variable PORT, in its own `environment`, to one of the "
       "ports in workload.ports",

@@ -260,7 +260,7 @@ static const struct {
         GOOD(FOLLOWS(ID3, ID1, "3")) },
       "ready ready ready",
       "degraded",
-      "2 of 3 members are healthy; node2: its health check fails (HTTP status 503)",
+      "2 of 3 members are healthy; node2: the member's health check fails (HTTP status 503)",
       "node1",
       "leader follower follower",
       3,
@@ -1028,11 +1028,11 @@ static const struct {
     { LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")),
       { 412, "{\"error\":\"not in sync\"}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}",
-      "node3 is promoted to a voting member: HTTP status 412: not in sync" },
+      "node3 is being promoted to a voting member: HTTP status 412: not in sync" },
     { LIST(TWO_LIST "," LEARNER(ID3, "node3")),
       { 200, "{}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}",
-      "node3 is promoted to a voting member" },
+      "node3 is being promoted to a voting member" },
     /* It was announced at an address that node3 has not got. */
     { LIST(TWO_LIST "," ANNOUNCED("7", "127.9.0.77")),
       { 200, "{}", 0, NULL },
@@ -1042,7 +1042,7 @@ static const struct {
     { LIST(ENTRY(ID1, "node1") "," LEARNER(ID2, "node2")),
       { 200, "{}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID2 "\"}",
-      "node2 is promoted to a voting member" },
+      "node2 is being promoted to a voting member" },
 };
 
 START_TEST(converge_takes_in_nodes_that_are_no_members)
@@ -1235,7 +1235,8 @@ START_TEST(a_wait_lists_the_members_that_it_needs)
 
     const char *text = json_object_to_json_string(request);
     ck_assert_int_eq(awaited[_i].action ? ops->act(call, text) : ops->converge(call, text), MEMORIES_OK);
-    ck_assert_str_eq(json_object_to_json_string(json_get(fake_call_result(call), "waiting_on")), awaited[_i].waiting_on);
+    ck_assert_str_eq(json_object_to_json_string(json_get(fake_call_result(call), "waiting_on")),
+                     awaited[_i].waiting_on);
 }
 END_TEST
 

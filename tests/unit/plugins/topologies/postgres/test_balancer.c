@@ -89,7 +89,7 @@ static const struct {
     const char *request, *message;
 } refused[] = {
     { WITH("{ports: [{port: 5432, protocol: http}]}"),
-      "a port that routes to the primary does not accept the key `protocol`" },
+      "a load balancer port that routes to the primary node does not accept the key `protocol`" },
     { WITH("{ports: [{port: 8008, to: 5432}]}"), "both the load balancer and config.postgres need port 8008" },
     { WITH("false, domain: db.example"), "a site requires an HTTP port, but port 5432 does not use HTTP" },
     { DIRECT WITH("{ports: [5432]}"),

@@ -53,7 +53,7 @@ START_TEST(other_urls_are_refused_with_the_reason)
         { "http://[::1%25lo]:81/", "interface" },
         { "https:///files.example/data/a", "no host" },
         { "https://files.example:99999/data/a", "well-formed" },
-        { "s3://bucket/a.tif", "reader's cost" },
+        { "s3://bucket/a.tif", "charges for downloads" },
         { "file:///data/a", "http://" },
         { "/vsicurl/" PREFIX, "http://" },
         { "", "http://" },
