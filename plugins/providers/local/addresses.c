@@ -315,7 +315,8 @@ static int32_t new_block(struct chooser *chooser)
 {
     struct block block;
     if (!block_pick(pool_of(chooser->preparation), LOCAL_BLOCK_PREFIX, is_taken, chooser, &block))
-        return problem_set(chooser->problem, MEMORIES_QUOTA, "all local address blocks are in use");
+        return problem_set(chooser->problem, MEMORIES_QUOTA,
+                           "all IP address blocks that the local provider can assign to a deployment are in use");
     return append_block(chooser, block) ? 0 : problem_no_memory(chooser->problem);
 }
 

@@ -91,7 +91,10 @@ static json_object *expand_string(const char *text, const char *node_directory, 
         else if (directory_of(*at))
             buffer_printf(&expanded, "%s/%s", node_directory, directory_of(*at));
         else
-            problem_set(problem, MEMORIES_INVALID, "\"%s\" has an unknown placeholder (specifier)", text);
+            problem_set(problem, MEMORIES_INVALID,
+                        "\"%s\" has an unknown placeholder after a percent sign; for a literal percent sign, write "
+                        "two",
+                        text);
     }
     json_object *string =
         problem->code || !buffer_text(&expanded) ? NULL : json_object_new_string(buffer_text(&expanded));
@@ -216,7 +219,9 @@ json_object *definition_make(const struct local *local, const struct memories_op
     const char *node = local_node_of_key(operation->key);
     AUTO_JSON json_object *inputs = json_tokener_parse(operation->inputs ? operation->inputs : "");
     if (!node || !json_object_is_type(inputs, json_type_object)) {
-        problem_set(problem, MEMORIES_INTERNAL, "the resource \"%s\" lacks the inputs that a node requires",
+        problem_set(problem, MEMORIES_INTERNAL,
+                    "the resource \"%s\" does not describe a node: its key must be node/NAME, and its inputs "
+                    "must be a JSON object",
                     operation->key);
         return NULL;
     }

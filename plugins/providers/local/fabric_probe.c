@@ -52,7 +52,8 @@ int32_t fabric_probe(bool isolated, struct problem *problem)
         AUTO_FREE char *path = local_program_find(programs[i], NODE_SYSTEM_PATH);
         if (path)
             continue;
-        problem_set(problem, MEMORIES_UNSUPPORTED, "namespaces need the program %s", programs[i]);
+        problem_set(problem, MEMORIES_UNSUPPORTED, "running nodes in Linux namespaces requires the program %s",
+                    programs[i]);
         local_hint_package(problem, programs[i]);
         return problem->code;
     }
@@ -70,6 +71,6 @@ int32_t fabric_probe(bool isolated, struct problem *problem)
         return 0;
     problem->code = MEMORIES_UNSUPPORTED;
     return problem_hint(problem,
-                        "the kernel (or the container in which memories runs) doesn't allow this operation: use "
-                        "isolation: process");
+                        "the kernel (or the container in which memories runs) doesn't allow this operation: set "
+                        "`isolation: process` in the configuration");
 }

@@ -129,7 +129,7 @@ static int32_t check_addresses(struct preparation *preparation, const char *name
                     own ? cidr : other_cidr, own ? "this deployment" : name, own ? name : "this deployment");
     if (!reason)
         return problem_no_memory(&preparation->problem);
-    return refuse(preparation, "give that network a cidr outside of 100.64.0.0/10", name, reason);
+    return refuse(preparation, "set that network's `cidr` to a block outside of 100.64.0.0/10", name, reason);
 }
 
 static int32_t check_joined(struct preparation *preparation, json_object *known, const char *name)
@@ -139,19 +139,23 @@ static int32_t check_joined(struct preparation *preparation, json_object *known,
         return refuse(preparation, "create that deployment first, or give an id or name that `memories list` shows",
                       name, "there is no deployment of this name or id");
     if (!strcmp(id, preparation->local->deployment))
-        return refuse(preparation, "remove the entry: the nodes of a deployment already reach each other", name,
-                      "a deployment can't join its own network");
+        return refuse(preparation,
+                      "remove this deployment from its own list of deployments to join: its nodes already reach "
+                      "each other",
+                      name, "a deployment can't join its own network");
     if (provider && strcmp(provider, "local") != 0)
-        return refuse(preparation, "remove the entry: only deployments on this machine can be joined", name,
-                      "that deployment is not on this machine");
+        return refuse(preparation,
+                      "remove that deployment from the list: only the networks of deployments on this machine can "
+                      "be joined",
+                      name, "that deployment is not on this machine");
     AUTO_JSON json_object *record = read_record(preparation->local, id);
     if (record && !local_has_namespaces(json_get_string(record, "isolation")))
         return refuse(preparation,
-                      "create that deployment with isolation: namespace, or this deployment with "
-                      "isolation: process",
+                      "create the other deployment with `isolation: namespace`, or this deployment with "
+                      "`isolation: process`",
                       name,
-                      "that deployment has isolation: process, so its nodes have loopback addresses, which nodes "
-                      "with namespaces can't reach");
+                      "that deployment has `isolation: process`, so its nodes have loopback addresses, which nodes "
+                      "in network namespaces can't reach");
     return check_addresses(preparation, name, record);
 }
 
@@ -187,9 +191,9 @@ int32_t joins_choose(struct preparation *preparation)
                    : 0;
     if (preparation->has_relays)
         return refuse(preparation,
-                      "run as root, or use isolation: process, with which deployments reach each other "
-                      "without joining their networks",
-                      json_string_at(wanted, 0), "joining networks requires root");
+                      "run as root, or use `isolation: process`, with which deployments reach each other without "
+                      "joining their networks",
+                      json_string_at(wanted, 0), "joining the network of another deployment requires root");
     json_object *chosen = json_set_new_array(preparation->choices, "joins");
     if (!chosen)
         return problem_no_memory(&preparation->problem);

@@ -168,7 +168,7 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
     const char *deployment = json_get_string(document, "deployment");
     if (!state_dir || state_dir[0] != '/')
         return plugin_fail(call, MEMORIES_INTERNAL, "state_dir", NULL,
-                           "the local provider needs an absolute state_dir");
+                           "the local provider needs an absolute path in the field `state_dir`");
     if (deployment && (!*deployment || *deployment == '.' || strchr(deployment, '/')))
         return plugin_fail(call, MEMORIES_INVALID, "deployment", NULL, "\"%s\" is not a valid directory name",
                            deployment);
@@ -196,7 +196,8 @@ static int32_t run_batch(void *instance, struct memories_call *call, const struc
     if (!count)
         return MEMORIES_OK;
     if (!batch.local->deployment)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the provider was opened without a deployment");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the local provider can't manage resources, because it was opened without a deployment id");
     const char *type = operations[0]->type;
     if (!strcmp(type, LOCAL_NETWORK_TYPE))
         return network_batch(&batch);

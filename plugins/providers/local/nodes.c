@@ -215,7 +215,10 @@ static struct work *works_new(const struct batch *batch)
         if (!works[i].node && batch->verb == VERB_DESTROY)
             continue;
         if (!works[i].node)
-            problem_set(&works[i].problem, MEMORIES_INTERNAL, "\"%s\" is not a valid resource key for a node", key);
+            problem_set(&works[i].problem, MEMORIES_INTERNAL,
+                        "the node's resource key \"%s\" is not valid: the local provider expects node/NAME, where "
+                        "NAME is a valid node name",
+                        key);
         else if (!(works[i].directory = local_node_directory(batch->local, works[i].node)))
             problem_no_memory(&works[i].problem);
     }

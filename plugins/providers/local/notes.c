@@ -71,12 +71,13 @@ static int note_processors(json_object *notes, const char *where, json_object *v
 {
     int64_t wanted = json_object_get_int64(value);
     if (wanted > machine->processors)
-        return notes_add(notes, where, "the request for %lld CPUs is ignored: this machine has %ld", (long long)wanted,
-                         machine->processors);
+        return notes_add(notes, where, "the request for %lld CPUs is ignored: this machine has only %ld CPUs",
+                         (long long)wanted, machine->processors);
     if (machine->limits_processors)
         return 0;
     return notes_add(notes, where,
-                     "the request for %lld CPUs is ignored: limits require root, so each node may use all %ld",
+                     "the request for %lld CPUs is ignored: limiting CPU usage requires root, so each node may "
+                     "use all %ld CPUs",
                      (long long)wanted, machine->processors);
 }
 
@@ -134,7 +135,8 @@ static int note_nat(json_object *notes, const char *where, json_object *value, c
     if (!machine->has_namespaces || !json_object_get_boolean(value))
         return 0;
     return notes_add(notes, where,
-                     "this key is ignored: nodes with namespaces can reach only each other and this machine");
+                     "this key is ignored: local nodes that run in namespaces can reach only each other and this "
+                     "machine");
 }
 
 static int note_scaling(json_object *notes, const char *where, json_object *value, const struct machine *machine)

@@ -55,11 +55,13 @@ char *nspawn_root(struct problem *problem)
     if (number == ROOT_VERSION)
         return STEAL(root);
     if (!number)
-        problem_set(problem, MEMORIES_UNSUPPORTED, "there is no root file system for machines in %s", directory);
+        problem_set(problem, MEMORIES_UNSUPPORTED, "there is no root file system for `isolation: machine` in %s",
+                    directory);
     else
         problem_set(problem, MEMORIES_UNSUPPORTED,
-                    "the root file system for machines, %s, is too %s: version %d, and not %d", directory,
-                    number < ROOT_VERSION ? "old" : "new", number, ROOT_VERSION);
+                    "the root file system for `isolation: machine`, %s, is too %s: it has version %d, but "
+                    "version %d is required",
+                    directory, number < ROOT_VERSION ? "old" : "new", number, ROOT_VERSION);
     nspawn_hint(problem, "");
     return NULL;
 }
@@ -211,6 +213,9 @@ uint32_t nspawn_state(const char *node_directory, struct problem *problem)
         return MEMORIES_STATE_PENDING;
     problem_set(problem, MEMORIES_FAILED, "the node's bootstrap failed");
     problem_cause(problem, "%s", said + strlen(SAID));
-    problem_hint(problem, "the full output is in %s, if the node is kept with --keep-on-failure", log);
+    problem_hint(problem,
+                 "the full output is in %s; use --keep-on-failure so that the failed node and this file are "
+                 "not deleted",
+                 log);
     return MEMORIES_STATE_BROKEN;
 }

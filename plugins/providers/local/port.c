@@ -106,5 +106,6 @@ int32_t port_problem(struct problem *problem, enum port_state state, uint16_t po
         problem_cause(problem, "%s listens on that port", holder);
     }
     return problem_hint(problem,
-                        "stop that program or make it listen on 127.0.0.1 only; or, as root, use isolation: namespace");
+                        "stop the program that uses the port, or make that program listen on 127.0.0.1 only; or run "
+                        "as root with `isolation: namespace`");
 }

@@ -60,11 +60,12 @@ static int note_unreachable_authority(const struct preparation *preparation)
         if (port && *port == ':')
             return 0;
         snprintf(advice, sizeof advice,
-                 "after deploying, set `directory` and `resolver` to servers at %s (this machine)", here);
+                 "after deploying, set `directory` and `resolver` in network.acme to an ACME server and a DNS "
+                 "server at %s (this machine)", here);
     }
     return notes_add(preparation->notes, "config.network.acme",
-                     "no certificate can be ordered: nodes with namespaces reach neither the internet nor this "
-                     "machine's usual addresses; %s%s",
+                     "no certificate can be ordered: nodes that run in namespaces reach neither the internet nor "
+                     "this machine's usual addresses; %s%s",
                      json_get_bool(preparation->spec, "isolated", false) ? "" : "deploy with isolation: process, or ",
                      advice);
 }
@@ -85,10 +86,10 @@ static const char *needed_outside(const struct preparation *preparation)
     if (needs_private_authority(preparation))
         return "the certificate authority";
     if (joins_need_process(preparation))
-        return "the deployment that they connect to";
+        return "the other deployment that the nodes connect to";
     json_object *archive = json_get(json_get(preparation->local->config, "backup"), "archive");
     if (json_get(archive, "keys") || json_get(archive, "heartbeat"))
-        return "the archive's bucket or heartbeat";
+        return "the backup archive's bucket or heartbeat URL";
     return has_build(preparation) ? "the packages that the build downloads" : NULL;
 }
 
@@ -165,7 +166,8 @@ static int32_t choose_isolation(struct preparation *preparation)
     if (!wanted && needed_outside(preparation)) {
         wanted = "process";
         if (notes_add(preparation->notes, "config.isolation",
-                      "auto chose process isolation, because nodes with namespaces would not reach %s",
+                      "`isolation: auto` chose process isolation, because nodes that run in namespaces would not "
+                      "reach %s",
                       needed_outside(preparation)))
             return problem_no_memory(&preparation->problem);
     }
@@ -178,8 +180,8 @@ static int32_t choose_isolation(struct preparation *preparation)
         problem_where(&preparation->problem, "config.isolation");
         if (isolated && !rootless())
             problem_hint(&preparation->problem,
-                         "run as root on a machine that allows namespaces: the nodes of this topology "
-                         "require them");
+                         "run as root on a machine that allows Linux namespaces: the nodes of this topology require "
+                         "namespaces");
         return reason.code;
     }
     if (!wanted && reason.code &&
@@ -195,7 +197,7 @@ static int32_t choose_isolation(struct preparation *preparation)
         failed |= json_set_bool(preparation->choices, "own_programs", true);
     if (preparation->has_namespaces && has_build(preparation))
         failed |= notes_add(preparation->notes, "config.isolation",
-                            "the build can't download anything, because nodes with namespaces can't reach the "
+                            "the build can't download anything, because nodes that run in namespaces can't reach the "
                             "internet; if the build needs downloads, deploy %s",
                             json_get_bool(preparation->spec, "isolated", false) ? "on another provider"
                                                                                 : "with isolation: process");
@@ -203,8 +205,8 @@ static int32_t choose_isolation(struct preparation *preparation)
     if (preparation->has_relays)
         failed |=
             notes_add(preparation->notes, "config.isolation",
-                      "the nodes run in namespaces without root: the resource usage of nodes and their containers is "
-                      "not limited, and this machine can reach only their TCP ports");
+                      "the nodes run in namespaces without root: the resource usage of nodes and their containers "
+                      "is not limited, and this machine can reach only the nodes' TCP ports");
     return failed ? problem_no_memory(&preparation->problem) : 0;
 }
 
@@ -379,7 +381,7 @@ static int32_t check_machine_packages(struct preparation *preparation)
     if (!missing[0])
         return 0;
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED,
-                "the root file system for machines lacks these packages: %s", missing);
+                "the root file system for `isolation: machine` lacks these packages: %s", missing);
     problem_cause(&preparation->problem,
                   "the packages are not in %s, and nodes with `isolation: machine` can't reach any other "
                   "package source",
@@ -398,7 +400,8 @@ static int32_t check_files(struct preparation *preparation, json_object *node)
                     path ? path : "without a path");
         problem_where(&preparation->problem, "node %s", json_get_string(node, "name"));
         return problem_hint(&preparation->problem,
-                            "the paths of a local node's files must begin with %%c/, %%d/ or %%l/");
+                            "the paths of a local node's files must begin with %%c/, %%d/ or %%l/ (the node's "
+                            "configuration, data or log directory)");
     }
     return 0;
 }

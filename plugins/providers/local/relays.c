@@ -171,8 +171,8 @@ int32_t relays_set(const char *directory, const struct relayed_node *node, json_
 {
     if (json_count(ports) > RELAY_PORTS_MAX) {
         problem_set(problem, MEMORIES_UNSUPPORTED,
-                    "without root, at most %d ports of a node can be reached, but %s has %zu", RELAY_PORTS_MAX,
-                    node->name, json_count(ports));
+                    "without root, this machine can reach at most %d ports of a node, but %s has %zu open ports",
+                    RELAY_PORTS_MAX, node->name, json_count(ports));
         return problem_hint(problem, "open fewer ports in network.security.rules, or run as root");
     }
     AUTO_FD int holder = holder_connect(directory);

@@ -29,7 +29,7 @@ char *rootless_directory(const struct local *local)
 void rootless_hint(struct problem *problem, const char *first, bool isolated)
 {
     problem_hint(problem, "%s%s%s", first ? first : "", first ? "; or " : "",
-                 isolated ? "run as root" : "run as root, or use isolation: process");
+                 isolated ? "run as root" : "run as root, or set `isolation: process` in the configuration");
 }
 
 static int64_t read_number(const char *root, const char *path, int64_t otherwise)
@@ -48,7 +48,8 @@ static int32_t check_programs(const char *root, bool isolated, struct problem *p
         AUTO_FREE char *path = search_path ? local_program_find(programs[i], search_path) : NULL;
         if (path)
             continue;
-        problem_set(problem, MEMORIES_UNSUPPORTED, "namespaces without root need the program %s", programs[i]);
+        problem_set(problem, MEMORIES_UNSUPPORTED, "running nodes in namespaces without root requires the program %s",
+                    programs[i]);
         rootless_hint(problem, "ask an administrator to run: apt-get install uidmap", isolated);
         return problem->code;
     }
@@ -67,15 +68,16 @@ static int32_t check_range(const char *root, const char *file, const char *optio
         return 0;
     const char *number = SHORT_TEXT(16, "%u", uid);
     problem_set(problem, MEMORIES_UNSUPPORTED,
-                "namespaces without root need a range of %d subordinate ids for %s in %s", SUBID_COUNT,
-                name ? name : number, file);
+                "running nodes in namespaces without root requires a range of %d subordinate ids for %s in %s",
+                SUBID_COUNT, name ? name : number, file);
     if (found)
-        problem_cause(problem, "the largest range has %u", range.count);
+        problem_cause(problem, "the largest range has %u subordinate ids", range.count);
     else
         problem_cause(problem, "there is none");
-    AUTO_FREE char *remedy = text_format(
-        "ask an administrator to assign a range that no other user has, for example with usermod %s 100000-165535 %s",
-        option, name ? name : number);
+    AUTO_FREE char *remedy =
+        text_format("ask an administrator to assign you a range of subordinate ids that no other user has, for "
+                    "example with usermod %s 100000-165535 %s",
+                    option, name ? name : number);
     rootless_hint(problem, remedy, isolated);
     return problem->code;
 }

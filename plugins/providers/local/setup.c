@@ -33,7 +33,9 @@ static uint32_t state_of_commands(const char *directory, struct problem *problem
     AUTO_FREE char *log = text_format("%s/log/commands.log", directory);
     AUTO_FREE char *said = log ? local_file_last_lines(log, 1, NULL) : NULL;
     problem_cause(problem, "%s%s%s", cause ? cause : "", said ? ": " : "", said ? said : "");
-    problem_hint(problem, "the full output is in %s, if the node is kept with --keep-on-failure",
+    problem_hint(problem,
+                 "the full output is in %s; use --keep-on-failure so that the failed node and this file are "
+                 "not deleted",
                  log ? log : directory);
     return MEMORIES_STATE_BROKEN;
 }

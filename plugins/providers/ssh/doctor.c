@@ -54,15 +54,18 @@ static int32_t try_unattended(struct doctor *doctor, const struct hosts *hosts)
         if (!results[i]->exit_code)
             continue;
         refused++;
-        doctor_add(doctor, "agent", "warning",
-                   plugin_format(call,
-                                 "without your session's ssh-agent and open connections, the login to %s fails: %s",
-                                 attempts[i].ssh, login_problem(call, &(struct login){ .result = results[i] })),
-                   "so that the agent can run repairs and backups, set a key without a passphrase (IdentityFile), or "
-                   "a persistent ssh-agent (IdentityAgent), in ~/.ssh/config");
+        doctor_add(
+            doctor, "agent", "warning",
+            plugin_format(call,
+                          "without your session's ssh-agent and open SSH connections, which the memories agent can't "
+                          "use, the login to %s fails: %s",
+                          attempts[i].ssh, login_problem(call, &(struct login){ .result = results[i] })),
+            "so that the memories agent can run repairs and backups, set a key without a passphrase "
+            "(IdentityFile), or a persistent ssh-agent (IdentityAgent), in ~/.ssh/config");
     }
     if (!code && count && !refused)
-        doctor_add(doctor, "agent", "ok", "the SSH logins do not depend on your session", NULL);
+        doctor_add(doctor, "agent", "ok", "the SSH logins work without your session's ssh-agent and open connections",
+                   NULL);
     return code;
 }
 

@@ -79,7 +79,8 @@ static void judge_distribution(const struct preflight *preflight, struct host *h
     if (!system)
         system = "an unknown system";
     if (!host_fact(preflight->call, host, "userland"))
-        preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "the host runs %s, without apt", system);
+        preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "the host runs %s, which lacks the package manager apt",
+                      system);
     else if (versions_compare(debian, "12") < 0 || versions_compare(ubuntu, "22.04") < 0)
         preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "%s is too old", system);
     else if (!debian && !ubuntu)
@@ -153,7 +154,7 @@ static void judge_address(const struct preflight *preflight, struct host *host)
     const char *remedy =
         own ? plugin_format(call, "set one of the host's own addresses, such as {ssh: \"%s\", address: %s}", host->ssh,
                             own)
-            : "give the host an address";
+            : "set the host's `address` in the configuration";
     if (!host->address)
         preflight_add(preflight, host, FINDING_UNFIT, remedy, "the host's address is unknown");
     else
@@ -178,8 +179,8 @@ static void judge_engine(const struct preflight *preflight, struct host *host, c
     enum severity severity = preflight->request ? FINDING_UNFIT : FINDING_WARNING;
     const char *remedy =
         plugin_format(call,
-                      "a node with %s needs another host, unless you disable the existing installation (systemctl "
-                      "disable --now %s) and move its data elsewhere",
+                      "use another host for a node with %s, or disable the host's existing installation (systemctl "
+                      "disable --now %s) and move that installation's data elsewhere",
                       engine->title, engine->units);
     for (const char *cursor = host->login->result->output, *fact;
          (fact = facts_next(call, &cursor, engine->program));) {

@@ -131,7 +131,8 @@ static int32_t read_entries(struct memories_call *call, struct provider *provide
     if (!hosts->list || !hosts->by_ssh.keys)
         return plugin_no_memory(call);
     if (!count && !provider->are_rented)
-        return plugin_fail(call, MEMORIES_INVALID, "config.hosts", "list the hosts: --set 'hosts=[USER@HOST]'",
+        return plugin_fail(call, MEMORIES_INVALID, "config.hosts",
+                           "list the hosts in the configuration, for example with --set 'hosts=[USER@HOST]'",
                            "no hosts are configured for the provider ssh");
     for (size_t i = 0; i < count; i++) {
         json_object *entry = json_at(entries, i);

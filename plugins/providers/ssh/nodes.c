@@ -65,7 +65,7 @@ static int32_t begin_task(struct batch *batch, struct task *task, const struct m
                                  json_get_string(place, "origin"));
     if (!task->layout || !json_get_string(place, "ssh"))
         return plugin_fail(batch->call, MEMORIES_INVALID, operation->key, NULL,
-                           "the node's host is missing from the stored state");
+                           "the stored state does not record which host the node is on");
     return hosts_destination(batch->call, batch->provider, &batch->hosts, place, &task->ssh);
 }
 

@@ -42,7 +42,7 @@ static int32_t fail_file(struct memories_call *call, const struct task *task)
 static int32_t refuse(struct memories_call *call)
 {
     return plugin_fail(call, MEMORIES_INVALID, "operations", NULL,
-                       "an object storage operation is unknown or incomplete");
+                       "a requested object storage operation is of an unknown kind, or lacks a required field");
 }
 
 static int32_t open_source(struct memories_call *call, struct task *task)

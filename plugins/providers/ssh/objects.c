@@ -45,7 +45,8 @@ static int32_t read_address(struct work *work)
     int length = host ? (int)strspn(host, HOST_CHARACTERS) : 0;
     if (!length || *host == '-' || host[length] != '/' || has_bad_port(host, (size_t)length) || strchr(host, '?'))
         return plugin_fail(work->call, MEMORIES_INVALID, work->address,
-                           "write ssh://[USER@]HOST[:PORT]/PATH, or /~/PATH for a path below the home directory",
+                           "write ssh://[USER@]HOST[:PORT]/PATH; for a path below the home directory, write /~/PATH "
+                           "instead of /PATH",
                            "this is not the address of a directory on a host");
     const char *below_home = !strcmp(host + length, "/~") ? "." : text_after(host + length, "/~/");
     work->ssh = plugin_format(work->call, "%s%.*s", memchr(host, ':', (size_t)length) ? "ssh://" : "", length, host);

@@ -44,14 +44,15 @@ static int add_access(const struct preflight *preflight, json_object *spec, json
     }
     const char *option = NULL,
                *ssh = ports ? typed_destination(preflight, json_get_string(place, "ssh"), &option) : NULL;
-    return ports && json_set_string(
-                        choices, "access",
-                        plugin_format(preflight->call,
-                                      "only the hosts can reach port %s; `memories env` forwards it. Alternatively, "
-                                      "run `ssh -N%s %s%s%s` and connect to 127.0.0.1, run the client with `memories "
-                                      "exec`, or list this machine in network.operators (with defaults: \"1.0\" this "
-                                      "machine is allowed)",
-                                      ports, forwards, option ? option : "", option ? " " : "", ssh));
+    return ports &&
+           json_set_string(
+               choices, "access",
+               plugin_format(
+                   preflight->call,
+                   "only the hosts can reach port %s; `memories env` forwards the port. Alternatively, run `ssh "
+                   "-N%s %s%s%s` and connect to 127.0.0.1, run the client with `memories exec`, or list this "
+                   "machine in network.operators (with defaults: \"1.0\" this machine is allowed)",
+                   ports, forwards, option ? option : "", option ? " " : "", ssh));
 }
 
 static int tell_closing(struct memories_call *call, json_object *earlier, json_object *result)

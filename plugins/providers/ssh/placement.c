@@ -229,10 +229,10 @@ static int32_t record_node(const struct placement *placement, const struct host 
         return plugin_fail(
             call, MEMORIES_INVALID, host->where,
             plugin_format(call,
-                          "keep the address with `address: %s`, or first replace the node: memories heal ID "
+                          "keep the current address with `address: %s`, or first replace the node: memories heal ID "
                           "--node %s",
                           former, name_of(host->node)),
-            "the address of %s can't change to %s while the other nodes use it", host->ssh, address);
+            "the address of %s can't change to %s while the other nodes use the current address", host->ssh, address);
     const char *architecture = host->architecture ? host->architecture : json_get_string(earlier, "architecture");
     json_object *place = json_set_new_object(nodes, name_of(host->node));
     json_object *addresses = json_set_new_array(place, "addresses");
@@ -270,9 +270,11 @@ static int record_abandoned(const struct placement *placement, const struct host
     int failed = json_add_string(json_ensure_array(json_get(result, "choices"), "abandoned"), host->address);
     if (host->is_left || !host->guests)
         return failed;
-    const char *text = plugin_format(placement->call,
-                                     "%s still has a node that was replaced; to delete that node and its data, run: %s",
-                                     host->ssh, removal_line(placement));
+    const char *text =
+        plugin_format(placement->call,
+                      "the host %s still has an old node that was replaced; to delete that node and its data, run: "
+                      "%s",
+                      host->ssh, removal_line(placement));
     return failed || preflight_note(result, host->where, text, true);
 }
 

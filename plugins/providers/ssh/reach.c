@@ -39,7 +39,7 @@ static const char *remedy_for_taken(struct memories_call *call, const struct por
     bool is_service = strstr(unit, ".service") && !text_equals(unit, "docker.service") && !strstr(unit, "memories_");
     const char *end = is_service ? plugin_format(call, "run on the host: systemctl disable --now %s", unit) : NULL;
     return plugin_format(call,
-                         port->is_shared ? "sites need this port: choose another host, or %s"
+                         port->is_shared ? "websites need this port: choose another host, or %s"
                                          : "choose another port or host, or %s",
                          end ? end : "stop that program");
 }
@@ -56,19 +56,20 @@ static void judge_port(const struct preflight *preflight, struct host *host, con
         if (neighbour)
             preflight_add(preflight, host, FINDING_CLASH,
                           "share the port by setting network.domain, or choose another port or host",
-                          "port %d/tcp serves the sites of the deployment %s", port->number, neighbour);
+                          "port %d/tcp serves the websites of the deployment %s", port->number, neighbour);
         guest = NULL;
     }
     if (guest && guest != preflight_own_node(preflight, host)) {
-        preflight_add(preflight, host, FINDING_CLASH,
-                      port->is_shared
-                          ? "websites need this port: set network.domain in the deployment that uses the port, so that "
-                            "the port is shared, or choose another host"
-                          : "choose another port or host, or back up and delete the deployment that uses the port; "
-                            "network.load_balancer.ports changes the port of a Memories Server",
-                      "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
-                      guest->state == LINUX_STOPPED ? "stopped " : "",
-                      claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
+        preflight_add(
+            preflight, host, FINDING_CLASH,
+            port->is_shared
+                ? "websites need this port: choose another host, or set network.domain in the deployment that "
+                  "already uses the port, so that both deployments can share the port"
+                : "choose another port or host, or back up and delete the deployment that uses the port; "
+                  "network.load_balancer.ports changes the port of a Memories Server",
+            "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
+            guest->state == LINUX_STOPPED ? "stopped " : "",
+            claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
         return;
     }
     /* The sockets of its containers, and those that the kernel has for them, are in none of a node's units. */
@@ -142,7 +143,7 @@ static void judge_ways_from(const struct preflight *preflight, struct host *host
                 continue;
             preflight_add(preflight, host->is_new ? host : peer, FINDING_UNFIT,
                           "give all hosts an `address` in the same network",
-                          "%s reaches %s from %s, but that source address should be the host's own address %s",
+                          "%s connects to %s from the source address %s, instead of from the host's own address %s",
                           host->ssh, target, source, host->address);
             return;
         }

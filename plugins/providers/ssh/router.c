@@ -49,7 +49,8 @@ static int32_t visit(struct memories_call *call, struct provider *provider, json
                                                        : facts_next(call, &cursor, "trouble");
         if (!trouble)
             continue;
-        const char *text = plugin_format(call, "the router of ports 80 and 443 on %s %s", login->ssh, trouble);
+        const char *text = plugin_format(call, "the router that shares ports 80 and 443 among the deployments on %s %s",
+                                         login->ssh, trouble);
         return !text || json_set_string(outputs, "hangs", text) ? plugin_no_memory(call) : MEMORIES_OK;
     }
     return MEMORIES_OK;

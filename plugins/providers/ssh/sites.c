@@ -158,11 +158,11 @@ int32_t sites_judge(const struct preflight *preflight, struct host *host)
             if (!holder)
                 return plugin_no_memory(preflight->call);
             if (text_equals(name, held.name))
-                preflight_add(preflight, host, FINDING_CLASH, remedy, "the name %s belongs to the deployment %s", name,
-                              holder);
+                preflight_add(preflight, host, FINDING_CLASH, remedy, "the domain name %s belongs to the deployment %s",
+                              name, holder);
             else
-                preflight_add(preflight, host, FINDING_CLASH, remedy, "the name %s overlaps %s of the deployment %s",
-                              name, held.name, holder);
+                preflight_add(preflight, host, FINDING_CLASH, remedy,
+                              "the domain name %s overlaps %s of the deployment %s", name, held.name, holder);
         }
     return names ? MEMORIES_OK : plugin_no_memory(preflight->call);
 }

@@ -193,8 +193,8 @@ static int32_t fail_without_source(struct cluster *cluster)
 static int warn_of_corruption(const struct cluster *cluster, const struct member *member, json_object *result)
 {
     return json_add_format(json_ensure_array(result, "warnings"),
-                           "%s has the alarm CORRUPT: the backup contains the data of %s, which may be the corrupt "
-                           "copy",
+                           "%s has raised etcd's alarm CORRUPT: the backup contains the data of %s, which may be the "
+                           "corrupt copy",
                            cluster->deployment, member->name);
 }
 

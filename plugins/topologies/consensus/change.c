@@ -53,8 +53,8 @@ static int32_t check_client_port(const struct change *change)
                       "change the port on all members at once: memories stop %s; then repeat this update; then "
                       "memories start %s",
                       id, id),
-        "the port can't change from %d to %d while the members run: they restart one at a time, but "
-        "the old port would close for all members at once",
+        "the client port can't change from %d to %d while the members run: the members restart one "
+        "at a time, but the old port would close for all members at once",
         before, after);
 }
 

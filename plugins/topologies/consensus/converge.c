@@ -107,11 +107,10 @@ static int64_t too_early(const struct cluster *cluster)
 
 static void warn_of_empty(const struct cluster *cluster)
 {
-    plugin_log(
-        cluster->call, MEMORIES_LOG_WARNING,
-        "%s is a new, empty cluster: if it contained keys before, its members have lost them; restore the keys from "
-        "a backup with: memories restore %s FILE",
-        cluster->deployment, cluster->deployment);
+    plugin_log(cluster->call, MEMORIES_LOG_WARNING,
+               "%s is a new, empty cluster: any keys that the cluster contained before are lost; restore "
+               "them from a backup with: memories restore %s FILE",
+               cluster->deployment, cluster->deployment);
 }
 
 /* A cluster that memories has formed gets its first write. Any other without one has formed by itself. */
@@ -160,7 +159,9 @@ static int32_t settle_corruption(struct cluster *cluster)
     int32_t code = cluster->spokesman ? alarm_disarm(cluster, ALARM_CORRUPT, &is_disarmed) : MEMORIES_OK;
     if (!code && cluster->is_denied)
         return cluster_fail_denied(cluster);
-    return code ? code : wait_on(cluster, "clearing the alarm CORRUPT of the previous cluster", poll_after_ms(cluster));
+    return code ? code
+                : wait_on(cluster, "clearing etcd's alarm CORRUPT, which is left over from the previous cluster",
+                          poll_after_ms(cluster));
 }
 
 /* ---- The end ---- */

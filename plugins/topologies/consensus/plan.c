@@ -108,7 +108,7 @@ static int32_t check_quorum(const struct wish *wish)
     const char *why = quorum < needed
                           ? "with a smaller quorum, the two sides of a network partition could make "
                             "conflicting decisions"
-                          : "with a larger quorum, fewer failures would stop the cluster, without any benefit";
+                          : "with a larger quorum, the cluster would tolerate fewer failures and gain nothing";
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.quorum_size",
                        plugin_format(wish->spec->call, "set quorum_size to %d, or remove the key", needed),
                        "expected %d, the majority of %d members, found %d: Raft decides by majority; %s", needed,
@@ -158,8 +158,8 @@ static void warn_even(const struct wish *wish)
         return;
     int tolerated = (wish->count - 1) / 2;
     spec_warn(wish->spec,
-              "a cluster of %d members tolerates the loss of %d, the same as a cluster of %d; use an odd number: %d "
-              "members would tolerate the loss of %d",
+              "a cluster of %d members tolerates the loss of only %d, as does a smaller cluster of %d; use "
+              "an odd number: %d members would tolerate the loss of %d",
               wish->count, tolerated, wish->count - 1, wish->count + 1, tolerated + 1);
 }
 

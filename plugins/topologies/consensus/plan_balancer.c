@@ -27,8 +27,8 @@ int32_t plan_balancer(struct balancer_setup *plan, struct spec *spec, int client
 {
     if (!json_get(spec->config, "server") && sites_are_wanted(spec))
         return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "add `server: {}`, or remove this key",
-                           "the sites of a consensus cluster route to the Memories Server, but this cluster has no "
-                           "server");
+                           "a consensus cluster can serve websites only from the Memories Server, but this cluster has "
+                           "no `server` in its configuration");
     if (!json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.load_balancer",
                            "add `server: {}`, or remove this key and give etcd's clients all endpoints",

@@ -149,7 +149,7 @@ static int32_t rewrite_databases(struct purge *purge)
     struct defragmentation state;
     int64_t revision = json_get_int(json_get(cluster->request, "arguments"), "revision", 0);
     if (revision > member_revision(cluster->leader))
-        return refuse(cluster, MEMORIES_INVALID, "give an earlier revision, or omit the revision",
+        return refuse(cluster, MEMORIES_INVALID, "give an earlier revision, or omit the argument `revision`",
                       "the etcd cluster has not reached the requested revision");
     int32_t code =
         progress_of(purge) ? defragment_step(cluster, false, &state) : defragment_begin_at(cluster, revision, &state);

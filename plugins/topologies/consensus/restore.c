@@ -163,8 +163,10 @@ int32_t consensus_restore(struct memories_call *call, const char *request)
     array_each_while(cluster.members, cluster.count, member, !code) {
         const char *directory = json_get_string(json_get_object(targets, member->name), DATA);
         if (!file || !token || !directory || !member->peer_url)
-            return plugin_fail(call, MEMORIES_INTERNAL, member->name, NULL,
-                               "the restore request lacks a file, token, address or target");
+            return plugin_fail(
+                call, MEMORIES_INTERNAL, member->name, NULL,
+                "the restore request lacks the snapshot file, the token, or a member's address or target "
+                "directory");
         code = make_directory(&cluster, member, file, token, members, directory, now_ms);
     }
     return code ? code : plugin_result(call, json_object_new_object());

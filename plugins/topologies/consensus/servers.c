@@ -181,8 +181,8 @@ static int add_room(struct cluster *cluster, const struct servers *servers, json
         return failed;
     const char *warning =
         plugin_format(cluster->call,
-                      "%s, but the storage quota allows more notes, so etcd may fail on that node; enlarge the %s, "
-                      "or delete notes and run `memories defragment %s`",
+                      "%s, but the storage quota still allows more notes to be added, so etcd may fail on that "
+                      "node; enlarge the %s, or delete notes and run `memories defragment %s`",
                       message, least->part, cluster->deployment);
     return failed | json_add_string(json_ensure_array(document, "warnings"), cluster_keep(cluster, warning));
 }

@@ -78,7 +78,7 @@ uint64_t space_limit_bytes(const struct cluster *cluster)
 static const char *describe_use(struct cluster *cluster)
 {
     return cluster_format(cluster,
-                          "etcd uses %s, and the server accepts notes only until etcd uses %s, which is %d %% of "
+                          "etcd uses %s, and the server stops accepting notes when etcd uses %s, which is %d %% of "
                           "etcd's quota",
                           space_text(cluster, space_used_bytes(cluster)),
                           space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT);

@@ -120,8 +120,9 @@ static struct judgement judge(struct cluster *cluster)
                                        "%zu of %zu members respond, and are electing a leader; an election takes a few "
                                        "seconds",
                                        answering, cluster->count) };
-    const char *advice = plugin_format(cluster->call, "%s and %zu are needed: nothing can be read or written; %s",
-                                       healthy, needed, cluster_keep(cluster, advise_minority(cluster)));
+    const char *advice =
+        plugin_format(cluster->call, "%s and %zu are needed for a quorum: nothing can be read or written; %s", healthy,
+                      needed, cluster_keep(cluster, advise_minority(cluster)));
     return (struct judgement){ "unavailable", cluster_keep(cluster, advice) };
 }
 

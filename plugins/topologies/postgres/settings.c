@@ -65,7 +65,7 @@ static int32_t plan_ports(struct spec *spec, json_object *config, json_object *s
         for (enum port other = 0; other < port; other++)
             if (postgres_port(config, other) == number)
                 return plugin_fail(spec->call, MEMORIES_INVALID, "config.postgres",
-                                   "choose another port for one of the two keys", "%s and %s are both %d",
+                                   "set the two keys to different port numbers", "%s and %s are both %d",
                                    ports[other].key, ports[port].key, number);
         spec->failed |= json_set_int(settings, ports[port].key, number);
     }
@@ -87,7 +87,7 @@ static int32_t check_parameter(struct memories_call *call, json_object *paramete
     const struct shared_parameter *shared = find_shared(name);
     if (text_equals(name, "wal_level") && !text_equals(value, "replica") && !text_equals(value, "logical"))
         return plugin_fail(call, MEMORIES_INVALID, where, "set wal_level to replica or logical",
-                           "standbys require the wal_level replica or logical");
+                           "standbys require wal_level to be `replica` or `logical`");
     if (shared && shared->least && json_get_int(parameters, name, 0) < shared->least)
         return plugin_fail(call, MEMORIES_INVALID, where, "raise the value, or remove the key",
                            "expected a number of at least %d", shared->least);
@@ -194,7 +194,8 @@ int32_t postgres_check_update(const struct postgres *cluster)
     bool is_ready = !postgres_first_problem(cluster) && json_count(json_get(spec, "nodes")) == cluster->count;
     if (json_get_int(wanted, "version", 0) > present && !is_ready)
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version",
-                           "start, heal or scale the deployment first",
+                           "before the upgrade, start or heal the deployment, and change the number of nodes in a "
+                           "separate update",
                            "an upgrade requires all nodes to be healthy, and can't be combined with a change in the "
                            "number of nodes");
     int32_t code = check_ports(cluster, wanted);

@@ -16,7 +16,7 @@ void postgres_plan_slots(struct spec *spec, json_object *shared)
         spec->failed |= json_set_string(matcher, "type", "logical");
     } else if (!json_get(shared, "slots")) {
         spec_warn(spec, "logical replication slots are refused unless they are listed in postgres.slots, because "
-                        "other slots would not survive a switchover (with defaults: \"1.0\" unlisted slots are "
+                        "unlisted slots would not survive a switchover (with defaults: \"1.0\" unlisted slots are "
                         "adopted and copied to the standbys)");
     }
 }

@@ -98,7 +98,7 @@ static const char *find_outage(const struct postgres *cluster)
     if (cluster->primary)
         return json_find(json_get_array(cluster->primary->patroni, "replication"), "sync_state", "sync")
                    ? NULL
-                   : "commits wait for a synchronous standby";
+                   : "commits wait for a synchronous standby, but the primary has none";
     if (!plugin_etcd_has_quorum(cluster->etcd))
         return "there is no primary, because electing one requires a majority of the nodes";
     return "there is no primary: only the previous primary or a synchronous standby can take over";
@@ -179,7 +179,7 @@ static int32_t find_refusal(const struct postgres *cluster, const char **refusal
 {
     if (json_object_get_boolean(postgres_tag(cluster->primary, "disk_is_full"))) {
         *refusal = "the primary is read-only because its disk is nearly full: enlarge the disk, or drop a table "
-                   "after BEGIN READ WRITE";
+                   "in a transaction started with BEGIN READ WRITE";
         return MEMORIES_OK;
     }
     if (!json_get_bool(cluster->request, "check_parts", false) || find_outage(cluster) ||
@@ -271,8 +271,8 @@ static int add_lost_slots(const struct postgres *cluster, json_object *document)
             return json_add_string(
                 json_ensure_array(document, "warnings"),
                 plugin_format(cluster->call,
-                              "the logical replication slot %s has lost its write-ahead log on %s; rename the "
-                              "slot in postgres.slots, and have its consumer copy the data again",
+                              "the logical replication slot %s has lost its write-ahead log on %s; rename the slot in "
+                              "postgres.slots, and have the slot's consumer copy the data again",
                               slot, node->name));
     }
     return 0;

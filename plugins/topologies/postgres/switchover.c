@@ -75,7 +75,8 @@ static int32_t begin(const struct postgres *cluster, const char *token)
     const char *name = json_get_string(json_get_object(cluster->request, "arguments"), "to");
     const struct node *successor = name ? postgres_find(cluster, name) : postgres_choose_successor(cluster, NULL);
     if (name && !successor)
-        return plugin_fail(call, MEMORIES_INVALID, "to", "name a standby, or omit the node",
+        return plugin_fail(call, MEMORIES_INVALID, "to",
+                           "name a standby as the new primary, or name no node to have a standby chosen automatically",
                            "\"%s\" is not a node of %s", name, cluster->deployment);
     if (!cluster->primary)
         return postgres_refuse(cluster, cluster->deployment, "has no primary");

@@ -20,7 +20,7 @@ int32_t backup_expand(struct spec *spec, json_object *workload)
     const char *name = json_get_string(backup, "service"), *const hooks[] = { "before", "after" };
     if (name && (services ? !json_find(services, "name", name) : !json_says(backup, "service", "workload")))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.backup.service",
-                           "name a service from workload.services, or use the name workload if there are no services",
+                           "name a service from workload.services, or use the name `workload` if there are no services",
                            "there is no service \"%s\"", name);
     for (size_t i = 0; name && i < ARRAY_COUNT(hooks) && json_get(backup, hooks[i]); i++)
         backup_wrap(spec, backup, hooks[i], plugin_format(spec->call, runner, name));

@@ -47,9 +47,9 @@ static const char *check_of(struct spec *spec, int port)
         return NULL;
     if (gateway_can_check(path))
         return path;
-    spec_warn(spec, "the gateway can't request workload.health.path, which is too long or has unusual characters: "
-                    "any program that accepts connections counts as healthy, unless the load-balanced port has a "
-                    "`check`");
+    spec_warn(spec, "the gateway can't request workload.health.path, because the path is too long or has unusual "
+                    "characters; so the program counts as healthy whenever it accepts connections, unless the "
+                    "load-balanced port has a `check`");
     return NULL;
 }
 

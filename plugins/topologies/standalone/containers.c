@@ -34,8 +34,8 @@ static void warn_of_live_copies(struct spec *spec, json_object *workload, json_o
     bool is_other = !json_get_bool(container, "is_workloads", true) && !json_get(container, "serves_web");
     if (is_live && is_other && json_count(json_get(container, "volumes")))
         spec_warn(spec,
-                  "the volumes of %s are backed up while it runs; if the volumes contain a database, add a scheduled "
-                  "job that writes a dump",
+                  "the volumes of %s are backed up while that service runs; if the volumes contain a database, "
+                  "add a scheduled job that writes a dump",
                   json_get_string(service, "name"));
 }
 
@@ -48,7 +48,7 @@ void containers_plan(struct spec *spec, json_object *workload, json_object *boot
     bool has_containers = json_find_having(services, CONTAINER);
     if (!has_containers && !build_dockerfile(workload)) {
         if (json_get(spec->config, "registries"))
-            spec_warn(spec, "config.registries has no effect without an image");
+            spec_warn(spec, "config.registries has no effect, because the workload uses no container image");
         return;
     }
 

@@ -52,22 +52,26 @@ static const char probe_script[] =
 static const struct finding findings[] = {
     { "writable\n", CONDITION_OK, NULL, false },
     { "restricted\n", CONDITION_WARNING,
-      "the database refuses new connections of the role app; see the log of the service memories-database", false },
+      "the database refuses new connections of the role `app`; see the log of the service "
+      "memories-database",
+      false },
     { "starting\n", CONDITION_STARTING, "the database does not accept connections yet", false },
     { "silent\n", CONDITION_DEGRADED, "the database does not respond; see the log of the service memories-database",
       false },
     { "refusing\n", CONDITION_DEGRADED,
       "the database refuses connections; see the log of the service memories-database", false },
     { "denied\n", CONDITION_DEGRADED,
-      "the database refuses the login of DATABASE_URL: if the password of the role app was changed, restart the "
-      "service memories-database; if it has expired, run ALTER ROLE app VALID UNTIL 'infinity'",
+      "the database refuses the login in DATABASE_URL: if the password of the role `app` was "
+      "changed, restart the service memories-database; if the password has expired, run ALTER ROLE "
+      "app VALID UNTIL 'infinity'",
       true },
     { "waiting\n", CONDITION_DEGRADED,
       "the database's commits wait for a standby that is not connected: reset synchronous_standby_names", true },
     { "wraparound\n", CONDITION_DEGRADED, POSTGRESQL_WRAPAROUND_MESSAGE, true },
     { "read-only\n", CONDITION_DEGRADED,
-      "the database is read-only: if its disk is nearly full, enlarge it, remove files, or drop a table after "
-      "BEGIN READ WRITE; otherwise reset default_transaction_read_only",
+      "the database is read-only: if its disk is nearly full, enlarge the disk, remove files, or "
+      "drop a table in a transaction started with BEGIN READ WRITE; otherwise reset "
+      "default_transaction_read_only",
       true },
 };
 

@@ -54,7 +54,7 @@ static int32_t read_health(struct wish *wish)
     if (!wish->health_port)
         return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.health",
                            "set workload.health.port, or list the workload's ports in config.workload.ports",
-                           "expected a port to check, found none");
+                           "expected a port for the health check, found none");
     if (wish->port_count == 1 || wish->health_path) /* a port beside the only listed one is for the check alone */
         sites_prefer_port(wish->spec, wish->port_count == 1 ? wish->ports[0] : wish->health_port);
     return add_port(wish, wish->health_port);
@@ -93,8 +93,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     }
     if (json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server",
-                           "remove one of the two keys, or create two deployments",
-                           "expected either server or workload, found both");
+                           "remove either `server` or `workload`, or create a separate deployment for each",
+                           "expected either the key `server` or the key `workload`, found both");
     wish->ships = uses || shipment_is_wanted(wish->workload);
     wish->ships |= later_rule_applies(spec->request, RULE_SHIP_COMMANDS) && workload_exposes_root(wish->workload);
     int32_t code = FIRST_FAILURE(workload_read(spec, wish->workload), refuse_replicas(spec, wish->workload),

@@ -285,7 +285,8 @@ static int add_port_to_check(const struct probe *probe, json_object *document)
            (json_get_string(probe->outputs, "public_ip")
                 ? json_set_string(entry, "hint",
                                   "check that the workload listens on that port, and that no firewall blocks the port")
-                : json_set_string(entry, "unchecked", "the node has no public address, and no health check"));
+                : json_set_string(entry, "unchecked",
+                                  "the node has no public address, and the workload has no health check"));
 }
 
 /* A new version that has begun to work must not end. But a program that was given a start period may, and so may one

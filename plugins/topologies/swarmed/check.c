@@ -134,8 +134,9 @@ static int32_t add_new_build(struct check *check)
     if (code || is_held)
         return code;
 
-    const char *text = swarm_format(swarm, "workload: no node has this version's image any more, so %s builds it again",
-                                    json_get_string(service, "built_on"));
+    const char *text =
+        swarm_format(swarm, "workload: no node has this version's image any more, so %s builds the image again",
+                     json_get_string(service, "built_on"));
     int failed = json_add_object(json_ensure_array(check->result, "settings"), JSON_TEXT("input", "workload"),
                                  JSON_TEXT("before", before), JSON_TEXT("after", after), JSON_TEXT("text", text));
     return failed ? plugin_no_memory(swarm->call) : MEMORIES_OK;

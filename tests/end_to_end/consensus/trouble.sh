@@ -112,7 +112,7 @@ works one green
         --data '{"action": "ACTIVATE", "memberID": "1", "alarm": "CORRUPT"}' "$ETCDCTL_ENDPOINTS/v3/maintenance/alarm"
 ) >/dev/null
 expect 0 memories backup one "$test_dir/corrupt.backup"
-contains "$err" "has the alarm CORRUPT: the backup contains the data of node1"
+contains "$err" "has raised etcd's alarm CORRUPT: the backup contains the data of node1"
 # The alarm ends with the data that it is about, and not when they come back after a restore that has failed.
 expect 1 memories restore one "$test_dir/keys.backup" --fault consensus:converge:1:failed
 contains "$err" "alarm CORRUPT of member 1"

@@ -42,7 +42,7 @@ equal "$(memories list --json)" "[]"
 expect 0 memories deploy "$srcdir/examples/standalone.yaml" --provider local --name plain --set isolation=process
 expect 3 memories deploy "$srcdir/examples/standalone.yaml" --provider local --name web --set isolation=namespace \
     --set network.join='[plain]'
-contains "$err" "that deployment has isolation: process"
+contains "$err" 'that deployment has `isolation: process`'
 contains "$err" "isolation: namespace"
 expect 0 memories update plain --set network.join='[plain]'
 contains "$err" "network.join is not needed"

@@ -22,12 +22,12 @@ standalone() {
 
 standalone sleeper 'command: [sleep, infinity]'
 expect 1 env "MEMORIES_MACHINE_ROOT=$test_dir/nothing" memories deploy "$test_dir/sleeper.yaml"
-contains "$err" "config.isolation: there is no root file system for machines in $test_dir/nothing"
+contains "$err" "config.isolation: there is no root file system for \`isolation: machine\` in $test_dir/nothing"
 contains "$err" "create the root file system, as root: $libexec/memories-machine-root $test_dir/nothing"
 mkdir -p "$test_dir/old/etc"
 echo 0 >"$test_dir/old/etc/memories-machine-root"
 expect 0 env "MEMORIES_MACHINE_ROOT=$test_dir/nothing" memories doctor local
-contains "$out" "there is no root file system for machines in $test_dir/nothing"
+contains "$out" "there is no root file system for \`isolation: machine\` in $test_dir/nothing"
 [ ! -e "$MEMORIES_STATE_DIR/local" ] || fail "something was made: $(find "$MEMORIES_STATE_DIR")"
 expect 1 "$libexec/memories-machine-root" "$test_dir/old"
 contains "$err" "$test_dir/old is there, and nothing that this program has made"
@@ -37,7 +37,7 @@ expect 0 memories doctor local
 contains "$out" "nodes can boot $(realpath "$MEMORIES_MACHINE_ROOT")"
 standalone packages 'command: [sleep, infinity], packages: [{name: cowsay}, {name: etcd-server}]'
 expect 1 memories deploy "$test_dir/packages.yaml"
-contains "$err" "the root file system for machines lacks these packages: cowsay"
+contains "$err" "the root file system for \`isolation: machine\` lacks these packages: cowsay"
 contains "$err" "create the root file system, as root: $libexec/memories-machine-root --package cowsay $MEMORIES_MACHINE_ROOT"
 [ ! -e "$MEMORIES_STATE_DIR/local" ] || fail "something was made: $(find "$MEMORIES_STATE_DIR")"
 

@@ -19,7 +19,7 @@ memories delete box 2>said || code=$?
 chattr -R -i "$directory" 2>/dev/null || :
 equal $code 1
 contains "$(cat said)" "remaining: network, node/node1"
-lacks 'is not a valid resource key' <said
+lacks "'s resource key " <said
 [ ! -e "$directory/nodes/node2" ] || fail "the orphan is left"
 
 expect 0 memories delete box

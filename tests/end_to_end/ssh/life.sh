@@ -62,7 +62,7 @@ sed -i /ConnectTimeout/d "$hosts_dir/ssh_config"
 wait_until 60 on_host 3 pgrep -x etcd
 wait_until 60 is_running
 expect 0 memories plan --deployment cluster cluster.yaml
-contains "$out$err" "host3 still has a node that was replaced"
+contains "$out$err" "host3 still has an old node that was replaced"
 eval "$(memories env cluster)"
 expect 0 memories recover --state-dir other "$MEMORIES_DEPLOYMENT" cluster.yaml
 equal "$(memories exec --state-dir other "$MEMORIES_DEPLOYMENT" --node node3 -- cat /etc/hostname)" host4

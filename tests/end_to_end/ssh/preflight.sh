@@ -48,7 +48,7 @@ tells "10.0.0.77 is not assigned to any interface of the host" 'address: 10.0.0.
 
 echo "doctor tries the logins as the agent would"
 expect 0 memories doctor ssh --set 'hosts=[admin@host1]'
-tells "admin@host1: debian 1" "the SSH logins do not depend on your session"
+tells "admin@host1: debian 1" "the SSH logins work without your session's ssh-agent"
 mv "$hosts_dir/key" key
 expect 0 ssh-agent env LD_LIBRARY_PATH="${LD_LIBRARY_PATH:-}" \
     sh -c "ssh-add -q key && memories doctor ssh --set 'hosts=[admin@host1]'"

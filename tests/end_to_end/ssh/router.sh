@@ -81,7 +81,7 @@ expect 28 curl -s -m 1 "http://$host:$port"
 echo "a taken name is refused by plan, and by the host"
 application third 8070 'domain: a.blog.test'
 expect 1 memories plan third.yaml
-contains "$err" "the name a.blog.test overlaps *.blog.test of the deployment "
+contains "$err" "the domain name a.blog.test overlaps *.blog.test of the deployment "
 for site in shop.test a.blog.test '*.test'; do
     expect 1 on_host 1 "echo 'name $site' | sh /var/lib/memories.guests/memories_router/script join memories_third"
     contains "$err" "belongs to the deployment "

@@ -18,7 +18,7 @@ application blog 8090 "domain: blog.test, $acme"
 on_host 1 systemd-run --quiet --unit owners python3 -m http.server --directory /mnt 80
 wait_until 30 plain_status "http://$host" >/dev/null
 expect 1 elsewhere plan blog.yaml
-contains "$err" "port 80/tcp is taken by python3 (owners.service); sites need this port"
+contains "$err" "port 80/tcp is taken by python3 (owners.service); websites need this port"
 on_host 1 systemctl stop owners
 application shop 8080 'load_balancer: {ports: [{port: 443, to: 8080}]}'
 cp shop.yaml plain.yaml
@@ -43,9 +43,9 @@ equal "$(on_host 1 pgrep -f "'[8]090 blog'")" "$pid"
 expect 0 elsewhere stop blog
 equal "$(plain_status http://blog.test)" 503
 expect 1 memories update shop --set network.domain=blog.test
-contains "$err" "the name blog.test belongs to the deployment "
+contains "$err" "the domain name blog.test belongs to the deployment "
 expect 1 memories update shop plain.yaml
-contains "$err" "port 443/tcp serves the sites of the deployment "
+contains "$err" "port 443/tcp serves the websites of the deployment "
 expect 0 elsewhere start blog
 both_serve
 nothing_lost "a neighbour is deployed, gets a name, stops and starts; $(acme_orders) orders"
@@ -58,7 +58,7 @@ mends() {
     on_host 1 "systemctl $1 memories_router"
     expect 0 memories status shop
     contains "$out" degraded
-    contains "$out" "the router of ports 80 and 443 on admin@host1 $2"
+    contains "$out" "ports 80 and 443 among the deployments on admin@host1 $2"
     expect 0 memories heal shop
     both_serve
 }

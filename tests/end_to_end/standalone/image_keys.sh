@@ -37,4 +37,4 @@ done
 
 write_file 'database: postgresql, services: {web: {image: a}, db: {image: b, volumes: ["db:/a"]}}'
 expect 0 memories validate a.yaml
-contains "$err" "the volumes of db are backed up while it runs"
+contains "$err" "the volumes of db are backed up while that service runs"

@@ -105,9 +105,9 @@ done
 
 expect 0 memories rollback "$id" --verbose
 equal "$(get /version)" 4
-printf '%s\n' "$err" | lacks 'builds it again\|copying'
+printf '%s\n' "$err" | lacks 'builds the image again\|copying'
 expect 0 memories rollback "$id" 1
-contains "$out$err" "so manager-1 builds it again"
+contains "$out$err" "so manager-1 builds the image again"
 equal "$(get /version)" 1
 
 # ---- A backup has the sources ----

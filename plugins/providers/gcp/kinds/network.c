@@ -150,7 +150,11 @@ static int firewall_compare(const struct object *object, json_object *seen, json
 
     json_object *targets = json_get_array(seen, "targetTags");
     if (json_count(targets) != 1 || !json_says(object->inputs, "tag", json_string_at(targets, 0)))
-        return difference_add(names, "allowed", "the firewall applies to other instances") ? 0 : MEMORIES_NO_MEMORY;
+        return difference_add(
+                   names, "allowed",
+                   "the firewall applies to other instances than the intended ones: its target tags were changed")
+                   ? 0
+                   : MEMORIES_NO_MEMORY;
 
     int failed = 0;
     if (json_get(seen, "sourceTags") || json_get(seen, "sourceServiceAccounts"))

@@ -193,7 +193,8 @@ static void take_question(struct objects *objects, struct object *object, const 
         object_answer_new(objects, object, MEMORIES_STATE_PENDING,
                           json_build(JSON_TEXT("path", seen_path(reply->document))), DOUBTS_LOOK_MS);
     } else if (text_equals(deployment, objects->cloud->deployment)) {
-        object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL, "an earlier resource named %s still exists", name);
+        object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL,
+                         "an earlier resource of this deployment, named %s, still exists", name);
     } else {
         object_fail_with(objects, object, MEMORIES_CONFLICT,
                          "choose another name in the configuration, or remove the existing resource",

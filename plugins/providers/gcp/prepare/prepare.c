@@ -108,9 +108,9 @@ static int32_t judge_networks(struct preparation *preparation, const struct ques
         const char *of = marks_get(preparation->call, network, MARK_DEPLOYMENT);
         if (text_equals(of, deployment))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, deployment,
-                               "run the command again: the new deployment gets another id",
-                               "a deployment %s, created elsewhere, already exists in this project: the network %s "
-                               "is marked with its id",
+                               "run the command again, so that the new deployment gets a different id",
+                               "a deployment %s, created elsewhere, already exists in this project: the network %s is "
+                               "marked with that deployment's id",
                                deployment, own);
         if (text_equals(own, name))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, "config.network.vpc_name",

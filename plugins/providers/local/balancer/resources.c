@@ -144,7 +144,9 @@ static int32_t note_change(json_object *changes, const struct memories_operation
     if (!node && !stays) /* a "stray", which is deleted under its own key */
         return 0;
     if (!node)
-        return problem_set(problem, MEMORIES_INTERNAL, "\"%s\" is not a valid resource key for a load balancer member",
+        return problem_set(problem, MEMORIES_INTERNAL,
+                           "the load balancer member's resource key \"%s\" is not valid: the local provider expects "
+                           "member/NAME, where NAME is a valid node name",
                            operation->key);
     AUTO_JSON json_object *inputs = stays ? inputs_of(operation, problem) : NULL;
     if (!problem->code && json_set_string(changes, node, json_get_string(inputs, "address")))

@@ -182,7 +182,8 @@ static void read_stop_order(struct reader *reader, json_object *from, size_t ind
         later = later->stops_before;
     if (name && (!service->stops_before || later))
         wrong(reader, SHORT_TEXT(64, "bootstrap.services[%zu]", index), "stops_before",
-              "the name of another service, which does not stop before this one");
+              "the name of another service that does not in turn stop before this service (`stops_before` "
+              "can't form a cycle)");
 }
 
 static void read_service(struct reader *reader, json_object *from, size_t index, struct node_definition *definition)
@@ -265,10 +266,10 @@ static void read_isolation(struct reader *reader, json_object *from, struct node
     if (definition->network_namespace &&
         (!definition->namespaces || !*definition->network_namespace || *definition->network_namespace == '.' ||
          strchr(definition->network_namespace, '/')))
-        wrong(reader, "", "network_namespace", "a name in /run/netns, with namespace isolation");
+        wrong(reader, "", "network_namespace", "a name in /run/netns (this field also requires namespace isolation)");
     definition->holder = read_text(reader, from, "", "holder");
     if (definition->holder && (!definition->namespaces || *definition->holder != '/'))
-        wrong(reader, "", "holder", "an absolute path, with namespace isolation");
+        wrong(reader, "", "holder", "an absolute path (this field also requires namespace isolation)");
     definition->hostname = read_text(reader, from, "", "hostname");
     if (!definition->hostname)
         definition->hostname = definition->name;
@@ -279,7 +280,8 @@ static void read_isolation(struct reader *reader, json_object *from, struct node
 static void read_definition(struct reader *reader, json_object *from, struct node_definition *definition)
 {
     if (read_number(reader, from, "", "version", 0, INT32_MAX) != DEFINITION_VERSION)
-        wrong(reader, "", "version", "1, the only version that this memories-node supports");
+        wrong(reader, "", "version",
+              "1, the only version of the node definition file that this memories-node supports");
     definition->deployment = read_text(reader, from, "", "deployment");
     definition->key = read_text(reader, from, "", "key");
     definition->name = read_text(reader, from, "", "name");

@@ -29,8 +29,8 @@ static int32_t mount_root(const struct node_definition *definition, int director
     if (root < 0) {
         problem_set_errno(error, errno, "can't use the machine's root file system %s", definition->machine_root);
         return problem_hint(error,
-                            "the node's files are an overlay on that exact root file system: restore the root file "
-                            "system, or replace the node");
+                            "the node's files are stored as an overlay on top of that exact root file system: restore "
+                            "the root file system, or replace the node");
     }
     if ((mkdirat(directory, "machine", 0700) && errno != EEXIST) ||
         (mkdirat(directory, "machine/work", 0700) && errno != EEXIST) ||

@@ -193,7 +193,8 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct pro
     if (*running || (!status && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
     if (!status && error->code == MEMORIES_TIMEOUT) {
-        return problem_hint(error, "stop the node first; stopping the node kills a supervisor process that hangs");
+        return problem_hint(
+            error, "stop the node first, which also kills the node's supervisor process if that process hangs");
     }
     struct node_record record;
     struct process process;

@@ -41,8 +41,8 @@ int32_t namespaces_enter(const struct node_definition *definition, struct proble
     if (!unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWCGROUP))
         return MEMORIES_OK;
     problem_set_errno(error, errno, "can't create the node's namespaces");
-    return problem_hint(error, "namespace isolation needs root, or the user namespace of memories-rootless; process "
-                               "isolation needs neither");
+    return problem_hint(error, "`isolation: namespace` requires running as root, or inside the user namespace that "
+                               "memories-rootless creates; `isolation: process` requires neither");
 }
 
 int namespace_make_directories(const char *path)

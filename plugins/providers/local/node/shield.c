@@ -105,8 +105,8 @@ static int mount_memory(void)
 static int32_t fail(struct problem *error, const char *step)
 {
     problem_set_errno(error, errno, "can't protect this machine's files from a restore test: can't %s", step);
-    return problem_hint(error, "this protection requires Linux 5.12 or later; otherwise choose another "
-                               "backup.prove_isolation");
+    return problem_hint(error, "protecting this machine's files requires Linux 5.12 or later; on an older kernel, set "
+                               "backup.prove_isolation to another value");
 }
 
 int32_t shield_raise(const struct node_definition *definition, int directory, const char *path, struct problem *error)

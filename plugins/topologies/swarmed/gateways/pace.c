@@ -99,7 +99,7 @@ static void count_fresh(struct rollout *rollout, json_object *task)
     if (task_has_ended(task)) {
         bool is_own_end = !strcmp(state, "failed") || !strcmp(state, "rejected") || !strcmp(state, "complete");
         if (is_own_end && since_ms(rollout, task, "CreatedAt") < rollout->swarm->elapsed_ms)
-            rollout->failure = said ? said : "the task's program exits (exit 0)";
+            rollout->failure = said ? said : "the task's program exits instead of staying running (exit 0)";
     } else if (task_runs(task)) {
         int64_t age_ms = since_ms(rollout, json_get_object(task, "Status"), "Timestamp");
         rollout->fresh++;

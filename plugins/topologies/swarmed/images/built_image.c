@@ -55,7 +55,7 @@ static int32_t require_gdal(struct memories_call *call, json_object *request, js
         return path ? MEMORIES_OK : plugin_no_memory(call);
     return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.server.sources",
                        "install libgdal-dev, and build and install memories again",
-                       "the server's sources need GDAL, but the worker was built without GDAL");
+                       "the configured server.sources need GDAL, but the worker was built without GDAL");
 }
 
 int32_t built_image_pin(struct memories_call *call, json_object *request, json_object *service, const char **installed,

@@ -199,8 +199,8 @@ static int32_t require_fit(const struct survey *survey, const struct swarm_node 
     const char *present = json_get_string_or(node->info, "Architecture", "");
     if (strcmp(wanted, present) != 0)
         return plugin_fail(call, MEMORIES_UNSUPPORTED, node->name, "use the same CPU architecture for all nodes",
-                           "the workload's image is built only once, for the architecture %s of %s, but %s has the "
-                           "architecture %s",
+                           "the workload's image is built only once, for the CPU architecture %s of the node %s, but "
+                           "the node %s has the architecture %s",
                            wanted, holder->name, node->name, present);
 
     if (survey->chosen->uses_host && !is_same_system(system_of(holder), system_of(node)))

@@ -385,7 +385,8 @@ static int32_t form_again(struct release *release)
         return code;
     if (response->status >= 400 && response->status < 500)
         return plugin_fail(swarm->call, MEMORIES_FAILED, node->name,
-                           "run --force-new-cluster with another manager that has not lost its data",
+                           "run `memories heal` again, and give --force-new-cluster the name of another manager that "
+                           "has not lost its data",
                            "%s can't recreate the swarm: %s", node->name, http_problem(swarm->call, response));
     release->waiting_on = node->name;
     swarm_wait(swarm, "recreating the swarm on %s%s%s", node->name, swarm_accepted(response) ? "" : ": ",

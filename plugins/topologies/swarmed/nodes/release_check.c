@@ -76,7 +76,7 @@ static int32_t check_managers(const struct check *check)
         one_stays |= !check->leaving[i] && swarm_wants_manager(&swarm->nodes[i]);
     if (managers.answering >= managers.needed && !one_stays)
         return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.manager_nodes",
-                           "add managers first, or replace fewer of them at a time",
+                           "add managers first, or replace fewer managers at a time",
                            "the swarm would have no manager left");
     if (managers.answering >= managers.needed)
         return MEMORIES_OK;

@@ -73,7 +73,8 @@ static int32_t check_bounds(const struct wish *wish)
             "expected at most %d workers (config.swarm.max_nodes), found %d", wish->max_workers, wish->workers);
     if (!wish->min_workers && json_get(json_get(wish->spec->config, "scaling"), "target_cpu_utilization"))
         return plugin_fail(call, MEMORIES_INVALID, "config.scaling.target_cpu_utilization",
-                           "set config.swarm.worker_nodes and min_nodes to at least 1, or remove this key",
+                           "set config.swarm.worker_nodes and config.swarm.min_nodes to at least 1, or remove "
+                           "scaling.target_cpu_utilization",
                            "autoscaling depends on the load of the workers, but this configuration allows a swarm "
                            "without workers");
     return MEMORIES_OK;
@@ -101,8 +102,8 @@ static void warn(const struct wish *wish)
     int tolerated = (wish->managers - 1) / 2;
     if (wish->managers % 2 == 0)
         spec_warn(wish->spec,
-                  "a swarm with %d managers tolerates the loss of %d, the same as a swarm with %d; use an odd "
-                  "number: %d managers would tolerate the loss of %d",
+                  "a swarm with %d managers tolerates the loss of only %d, as does a smaller swarm with %d; "
+                  "use an odd number: %d managers would tolerate the loss of %d",
                   wish->managers, tolerated, wish->managers - 1, wish->managers + 1, tolerated + 1);
     else if (wish->managers == 1)
         spec_warn(wish->spec, "the swarm has only one manager: if that manager is lost, the swarm can't be managed; "

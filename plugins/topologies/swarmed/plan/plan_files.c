@@ -40,7 +40,8 @@ static int32_t check_path(struct files *files, const char *where, const char *pa
     struct memories_call *call = files->spec->call;
     if (!is_plain_path(path))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "write the path without //, . and .., and without a trailing slash",
+                           "write the path without double slashes, without `.` or `..` components, and without a "
+                           "trailing slash",
                            "%s is not a valid file path", path);
     if (json_get(files->paths, path))
         return plugin_fail(call, MEMORIES_INVALID, where, "give each file a unique path",

@@ -28,8 +28,8 @@
       "sides of a network partition could make conflicting decisions",
       "set quorum_size to 2, or remove the key" },
     { "consensus", "consensus: {min_nodes: 5, quorum_size: 5}", "config.consensus.quorum_size",
-      "expected 3, the majority of 5 members, found 5: Raft decides by majority; with a larger quorum, fewer "
-      "failures would stop the cluster, without any benefit",
+      "expected 3, the majority of 5 members, found 5: Raft decides by majority; with a larger quorum, the cluster "
+      "would tolerate fewer failures and gain nothing",
       "set quorum_size to 3, or remove the key" },
     { "consensus", "consensus: {client_port: 4000, peer_port: 4000}", "config.consensus.peer_port",
       "client_port and peer_port are both 4000", "set client_port and peer_port to different ports" },
@@ -62,7 +62,7 @@
       "expected a number from 1 to 65535 in the variable PORT",
       "remove the variable PORT, or list the port in config.workload.ports" },
     { "standalone", "workload: {command: [x], health: {path: /}}", "config.workload.health",
-      "expected a port to check, found none",
+      "expected a port for the health check, found none",
       "set workload.health.port, or list the workload's ports in config.workload.ports" },
     { "consensus", "network: {subnets: {public: {enabled: false}, private: {enabled: false}}}",
       "config.network.subnets", "no subnet is enabled",
@@ -101,7 +101,8 @@
       "config.scaling.target_cpu_utilization",
       "autoscaling depends on the load of the workers, but this configuration allows a "
       "swarm without workers",
-      "set config.swarm.worker_nodes and min_nodes to at least 1, or remove this key" },
+      "set config.swarm.worker_nodes and config.swarm.min_nodes to at least 1, or remove "
+      "scaling.target_cpu_utilization" },
     { "swarmed", "swarm: {worker_nodes: 0}\nservices: [{name: a, image: x, placement: {role: worker}}]",
       "config.services[0].placement", "service a has to run on a worker, and the swarm has none",
       "remove the service's `placement`, or raise config.swarm.worker_nodes" },
@@ -172,7 +173,8 @@
     { "swarmed", "services: [{name: a, image: x, files: [{path: /a, content: ''}]}]", "config.services[0].files[0]",
       "/a is empty, and Docker does not accept empty files", "add at least a newline to the file" },
     { "swarmed", "services: [{name: a, image: x, secrets: [{name: .., content: b}]}]", "config.services[0].secrets[0]",
-      "/run/secrets/.. is not a valid file path", "write the path without //, . and .., and without a trailing slash" },
+      "/run/secrets/.. is not a valid file path",
+      "write the path without double slashes, without `.` or `..` components, and without a trailing slash" },
     { "swarmed",
       "services: [{name: a, image: x, files: [{path: /run/secrets/b, content: c}], secrets: [{name: b, content: c}]}]",
       "config.services[0].secrets[0]",
@@ -250,7 +252,7 @@
       "a cluster of 3 nodes has only 2 standbys, but synchronous_standbys is 3",
       "lower synchronous_standbys, or raise postgres.nodes" },
     { "postgres", "postgres: {port: 8008}", "config.postgres", "port and patroni_port are both 8008",
-      "choose another port for one of the two keys" },
+      "set the two keys to different port numbers" },
     { "postgres", "postgres: {parameters: {fsync: false}}", "config.postgres.parameters.fsync",
       "fsync can't be set: access, replication or durability depend on its value", "remove the parameter" },
     { "postgres", "postgres: {parameters: {max_connections: 10}}", "config.postgres.parameters.max_connections",

@@ -42,10 +42,10 @@ START_TEST(a_root_of_another_version_is_refused)
 {
     static const struct {
         const char *version, *message;
-    } roots[] = { { NULL, "there is no root file system for machines in " },
-                  { "x\n", "there is no root file system for machines in " },
-                  { "-1\n", " is too old: version -1, and not 1" },
-                  { "2\n", " is too new: version 2, and not 1" } };
+    } roots[] = { { NULL, "there is no root file system for `isolation: machine` in " },
+                  { "x\n", "there is no root file system for `isolation: machine` in " },
+                  { "-1\n", " is too old: it has version -1, but version 1 is required" },
+                  { "2\n", " is too new: it has version 2, but version 1 is required" } };
     setenv("MEMORIES_MACHINE_ROOT", path_of("root"), 1);
     setenv("MEMORIES_LIBEXEC_DIR", "/nowhere", 1);
     for (size_t i = 0; i < ARRAY_COUNT(roots); i++) {
@@ -103,8 +103,9 @@ START_TEST(what_is_missing_is_told_before_anything_is_made)
         MEMORIES_UNSUPPORTED);
     if (geteuid())
         ck_assert_str_eq(problem.message, "isolation: machine requires root");
-    ck_assert_str_eq(error->message,
-                     problem.code ? problem.message : "the root file system for machines lacks these packages: nginx");
+    ck_assert_str_eq(error->message, problem.code
+                                         ? problem.message
+                                         : "the root file system for `isolation: machine` lacks these packages: nginx");
     ck_assert_str_eq(error->where, problem.code ? "config.isolation" : "");
     if (!problem.code)
         ck_assert_ptr_nonnull(strstr(error->hint, "memories-machine-root --package nginx "));

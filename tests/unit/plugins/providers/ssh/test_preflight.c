@@ -94,7 +94,7 @@ static const struct verdict {
     { "system ubuntu 21.10", true, "two: ubuntu 21.10 is too old" },
     { "system debian 11", true, "debian 11 is too old" },
     { "system mint\033[2J 22", false, "mint?[2J 22 is not tested" },
-    { "userland", true, "without apt" },
+    { "userland", true, "lacks the package manager apt" },
     { "userland armhf", true, "32-bit (armhf)" },
     { "cpu armv7l", true, "its architecture is armv7l" },
     { "systemd", true, "systemd is not running" },
@@ -129,7 +129,7 @@ static const struct verdict {
     { "port tcp 8080 nginx.service nginx", false, NULL },
     { "blocked 10.0.0.1 2380", true, "one: two can't reach 10.0.0.1:2380" },
     { "blocked 10.0.0.11 2380", false, NULL },
-    { "source 10.0.0.1 192.0.2.2", true, "two reaches 10.0.0.1 from 192.0.2.2" },
+    { "source 10.0.0.1 192.0.2.2", true, "two connects to 10.0.0.1 from the source address 192.0.2.2" },
 };
 
 static const struct verdict swarm_facts[] = {
@@ -239,7 +239,7 @@ END_TEST
 
 static const struct verdict site_facts[] = {
     { "site own shop.a.test", false, NULL },
-    { "site other shop.a.test", true, "the name shop.a.test belongs to the deployment blog" },
+    { "site other shop.a.test", true, "the domain name shop.a.test belongs to the deployment blog" },
     { "site other *.a.test", true, "shop.a.test overlaps *.a.test of the deployment blog" },
     { "site other x.b.test", true, "*.b.test overlaps x.b.test" },
     { "site other *.b.test", true, "*.b.test belongs to" },

@@ -278,9 +278,9 @@ static const struct {
       { BAD(LEADERLESS(ID1, "7")), DOWN, DOWN },
       "ready ready ready",
       "unavailable",
-      "0 of 3 members are healthy and 2 are needed: nothing can be read or written; start the members with `memories "
-      "start consensus-x`, or find the cause with `memories logs consensus-x --node node2`; if the members are "
-      "permanently lost, " WAY_OUT_IN_PLACE,
+      "0 of 3 members are healthy and 2 are needed for a quorum: nothing can be read or written; start the members "
+      "with `memories start consensus-x`, or find the cause with `memories logs consensus-x --node node2`; if the "
+      "members are permanently lost, " WAY_OUT_IN_PLACE,
       NULL,
       "follower unreachable unreachable",
       7,
@@ -317,9 +317,9 @@ static const struct {
       { DOWN, DOWN, DOWN },
       "absent absent absent",
       "unavailable",
-      "0 of 3 members are healthy and 2 are needed: nothing can be read or written; start the members with `memories "
-      "start consensus-x`, or find the cause with `memories logs consensus-x --node node1`; if the members are "
-      "permanently lost, " WAY_OUT,
+      "0 of 3 members are healthy and 2 are needed for a quorum: nothing can be read or written; start the members "
+      "with `memories start consensus-x`, or find the cause with `memories logs consensus-x --node node1`; if the "
+      "members are permanently lost, " WAY_OUT,
       NULL,
       "unreachable unreachable unreachable",
       0,

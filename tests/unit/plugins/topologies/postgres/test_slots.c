@@ -108,7 +108,7 @@ static const char *const wrong_configs[][2] = {
     { CONFIG("'parameters':{'FSYNC':false}"), "\"FSYNC\" is not a valid PostgreSQL parameter name" },
     { CONFIG("'parameters':{'work_mem':'1\\n2'}"), "the value has a line break" },
     { CONFIG("'parameters':{'max_connections':5}"), "expected a number of at least 25" },
-    { CONFIG("'parameters':{'wal_level':'minimal'}"), "standbys require the wal_level replica or logical" },
+    { CONFIG("'parameters':{'wal_level':'minimal'}"), "standbys require wal_level to be `replica` or `logical`" },
 };
 
 START_TEST(wrong_settings_are_refused)

@@ -879,7 +879,8 @@ START_TEST(the_reason_why_an_update_has_stopped_is_waited_for)
     expect_wait("a task of service web has exited");
     ck_assert(!json_set_string(json_get_object(json_at(fake_swarm.tasks, 0), "Status"), "State", "complete"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the update of service web stopped at its first failure: the task's program exits (exit 0)");
+                     "the update of service web stopped at its first failure: the task's program exits instead of "
+                     "staying running (exit 0)");
 }
 END_TEST
 

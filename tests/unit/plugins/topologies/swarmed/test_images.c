@@ -440,7 +440,7 @@ static const struct {
     const char *key, *builder, *other, *refusal;
 } machines[] = {
     { false, "Architecture", "\"x86_64\"", "\"aarch64\"",
-      "for the architecture x86_64 of manager-1, but worker-1 has the architecture aarch64" },
+      "for the CPU architecture x86_64 of the node manager-1, but the node worker-1 has the architecture aarch64" },
     { true, "OperatingSystem", "\"Debian 12 (bookworm)\"", "\"Debian 13 (trixie)\"", "worker-1 runs Debian 13" },
     { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.10\"", "worker-1 runs Ubuntu 24.10" },
     { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.04 LTS\"", NULL },
@@ -492,7 +492,7 @@ START_TEST(two_versions_stay_and_the_build_of_an_older_one_is_announced)
     ck_assert_pstr_eq(announcement_for(CONFIG("two")), NULL);
     ck_assert_pstr_eq(announcement_for(CONFIG("four")), NULL);
     ck_assert_pstr_eq(announcement_for(CONFIG("one")),
-                      "workload: no node has this version's image any more, so manager-1 builds it again");
+                      "workload: no node has this version's image any more, so manager-1 builds the image again");
 }
 END_TEST
 

@@ -691,7 +691,8 @@ START_TEST(beginning_anew_that_fails_is_an_error)
     fake_swarm_refuse("init manager-1 anew", 400, "no raft state");
     const struct memories_error_detail *error = swarmed_fails(swarmed->release, MEMORIES_FAILED);
     ck_assert_str_eq(error->message, "manager-1 can't recreate the swarm: HTTP status 400: no raft state");
-    ck_assert_str_eq(error->hint, "run --force-new-cluster with another manager that has not lost its data");
+    ck_assert_str_eq(error->hint, "run `memories heal` again, and give --force-new-cluster the name of another manager "
+                                  "that has not lost its data");
 }
 END_TEST
 
