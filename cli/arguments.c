@@ -160,7 +160,8 @@ static int set_option(struct program *program, enum option_id id, const char *va
         return report_no_memory(program);
     switch (id) {
     case OPTION_FROM:
-        return *value ? GO_ON : report_usage(program, "--from is empty: it takes the file or URL of a backup");
+        return *value ? GO_ON
+                      : report_usage(program, "the value of --from is empty; expected the file or URL of a backup");
     case OPTION_REPORT:
     case OPTION_TRACE_FILE:
         if (path_is_address(value))

@@ -281,7 +281,8 @@ void project_advise_reading(const struct program *program, const char *id)
 
     bool is_plan = program->command->run == run_plan;
     report_advice(program,
-                  "This command did not read " PROJECT_FILE " or your local changes. To %s them, run: memories %s%s%s",
+                  "This command did not read " PROJECT_FILE
+                  " or your local changes. To %s those changes, run: memories %s%s%s",
                   is_plan ? "preview" : "ship", is_plan ? "plan" : "deploy", environment ? " --env " : "",
                   environment ? environment : "");
 }

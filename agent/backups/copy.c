@@ -60,8 +60,8 @@ static char *explain(const char *program, const struct command_result *result, i
                            "backup.copy)",
                            program, strerror(result->number));
     case COMMAND_LATE:
-        return text_format("%s timed out after %s (if the copy needs longer, raise backup.copy_timeout)", program,
-                           clock_duration_text(limit_ms).text);
+        return text_format("%s timed out after %s (if copying a backup takes longer, raise `backup.copy_timeout`)",
+                           program, clock_duration_text(limit_ms).text);
     case COMMAND_SIGNALLED:
         return text_format("%s was terminated by signal %d", program, result->number);
     default:

@@ -198,8 +198,8 @@ static char *explain(const struct visit *visit, const struct making *making, jso
         return text_format("the disk of %s has stopped responding (check the disk or its file server)",
                            making->directory);
     if (making->end == MAKING_LATE)
-        return text_format("the backup timed out after %s, and the next attempt gets twice as long (to see where it "
-                           "hangs, run: memories backup %s FILE)",
+        return text_format("the backup timed out after %s, and the time limit is doubled for the next attempt (to see "
+                           "where the backup hangs, run: memories backup %s FILE)",
                            clock_duration_text(making->limit_ms).text, visit->id);
     if (json_get_string(answer, "why"))
         return strdup(json_get_string(answer, "why"));

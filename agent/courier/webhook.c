@@ -49,13 +49,14 @@ static enum outcome judge_status(long status, bool has_body)
     /* These are about the body. Others end when somebody mends the server or the URL: also 400, which is Mattermost's
      * answer if it can't find the hook, or can't ask its database for it. */
     bool is_refused = has_body && (status == 413 || status == 415 || status == 422);
-    const char *hint = status / 100 == 3 ? "; redirects are not followed, so give the final URL"
-                       : is_refused      ? "; the webhook must accept JSON with a field \"text\""
-                       : has_body && status == 400
-                           ? "; check the webhook's URL, and that the webhook accepts JSON with a field "
-                             "\"text\""
-                       : status / 100 == 4 && status != 429 ? "; check the webhook's URL"
-                                                            : "";
+    const char *hint =
+        status / 100 == 3 ? "; redirects are not followed, so configure the webhook with the URL that the server "
+                            "redirects to"
+        : is_refused      ? "; the webhook must accept JSON with a field \"text\""
+        : has_body && status == 400 ? "; check the webhook's URL, and that the webhook accepts JSON with a field "
+                                      "\"text\""
+        : status / 100 == 4 && status != 429 ? "; check the webhook's URL"
+                                             : "";
     printf("the server responded with HTTP %ld%s\n", status, hint);
     return is_refused ? OUTCOME_REFUSED : OUTCOME_FAILED;
 }

@@ -213,9 +213,9 @@ static void resume(struct visit *visit, const struct triage *triage)
 {
     bool is_replacing = json_get_bool(visit->state, "is_replacing", false);
     int64_t left = json_get_int(visit->state, "resumes_left", 0);
-    const char *reason = is_replacing
-                             ? "continuing a failed node replacement"
-                             : "completing the healing that the agent began earlier, now that all nodes work again";
+    const char *reason =
+        is_replacing ? "continuing a failed node replacement"
+                     : "completing the healing operation that the agent began earlier, now that all nodes work again";
     if (!left || !can_resume(visit, triage) || !act_begin(visit, "%s", reason))
         return;
     memories_error *error = NULL;

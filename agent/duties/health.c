@@ -44,7 +44,8 @@ static void judge_status(struct visit *visit)
     const char *status = visit_status_word(visit->status), *message = json_get_string(visit->status, "message");
     int64_t lasted_ms = judge(visit, &unwell, status && strcmp(status, "running") != 0);
     if (lasted_ms)
-        incident_begin(visit_subject(visit), unwell.name, "the deployment has been unhealthy for %s, and is %s%s%s",
+        incident_begin(visit_subject(visit), unwell.name,
+                       "the deployment has been unhealthy for %s; its current status is %s%s%s",
                        clock_duration_text(lasted_ms).text, status, message ? ": " : "", message ? message : "");
     /* Of a deployment that is down it is no news. */
     json_object *lag = conditions_find(visit->status, PART_ARCHIVE, CONDITION_DEGRADED);

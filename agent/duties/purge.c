@@ -14,7 +14,10 @@
 
 static void purge(struct visit *visit, int64_t revision)
 {
-    if (!act_begin(visit, "purging deleted and replaced data up to revision %" PRId64, revision))
+    if (!act_begin(
+            visit,
+            "purging old copies of deleted or overwritten data from the cluster's files, up to revision %" PRId64,
+            revision))
         return;
     char arguments[64];
     snprintf(arguments, sizeof arguments, "{\"revision\":%" PRId64 "}", revision);

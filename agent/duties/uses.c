@@ -26,7 +26,7 @@ void uses_run(struct visit *visit)
             incident_end(visit_subject(visit), key);
     }
     incidents_dismiss(visit_subject(visit), PREFIX, kept,
-                      runs ? "this deployment no longer uses the other deployment"
+                      runs ? "this deployment no longer uses the deployment that this incident was about"
                            : "the deployment is no longer supposed to be running");
 }
 

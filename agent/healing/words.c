@@ -40,7 +40,8 @@ static const struct {
                              "with",
                              "heal", true },
     [DECISION_UNSAVED] = { "healing/unsaved",
-                           "the node may hold the last copy of lost data, and a restart may destroy that copy",
+                           "data was lost, and the node may hold the last copy of that data, which a restart may "
+                           "destroy",
                            "save the data as `memories status` describes, and then restart the node with", "restart",
                            true },
     [DECISION_NO_HELP] = { "healing/no-help", "the repairs that the agent is allowed to make have not helped",

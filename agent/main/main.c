@@ -110,7 +110,9 @@ int main(int count, char **arguments)
     __attribute__((cleanup(options_clear))) struct options options;
     options_read(&options, count, arguments);
     if (!clock_init()) {
-        log_line(LOG_ERR, NULL, "MEMORIES_AGENT_CLOCK is not ORIGIN:SPEED; it is only meant for tests, so unset it");
+        log_line(LOG_ERR, NULL,
+                 "the environment variable MEMORIES_AGENT_CLOCK does not have the form ORIGIN:SPEED; the "
+                 "variable is only meant for tests, so unset it");
         return EXIT_USAGE;
     }
     unsetenv("MEMORIES_PROVIDER");   /* it would send the proofs of backups to that provider */

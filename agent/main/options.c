@@ -56,7 +56,8 @@ static void read_listen(struct options *options)
     if (wrong)
         wrong_usage("--listen %s: %s", options->listen, wrong);
     if (options->link && (options->listen || options->installs || options->uninstalls))
-        wrong_usage("--link queries an agent that is already running: run it as a separate command");
+        wrong_usage("--link prints the URL of a running agent's status page, and can't be combined with "
+                    "--listen, --install or --uninstall");
 }
 
 static void check_mail_addresses(const struct option_values *addresses)

@@ -196,7 +196,7 @@ static void note_stuck(struct schedule *schedule, const struct deployment *deplo
     AUTO_FREE char *key = text_format(LANE_STUCK_KEY "%s", lane_name(job->lane));
     if (key && deployment->record && !json_get(deployment->record, "holder"))
         incident_begin((struct subject){ .record = deployment->record }, key,
-                       "the agent's periodic pass for %s has been running for %s, and blocks the next pass (look "
+                       "the agent's periodic \"%s\" task has been running for %s, so its next run can't start (look "
                        "for a disk or a program that hangs, or restart the agent)",
                        lane_name(job->lane), clock_duration_text(clock_monotonic_ms() - job->began_ms).text);
 }

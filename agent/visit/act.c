@@ -132,7 +132,7 @@ enum act_outcome act_end(struct visit *visit, memories_error *error)
 void act_refused(struct visit *visit, memories_error *error)
 {
     AUTO_ERROR memories_error *owned = error;
-    visit_remark(visit, "refused: %s; the next attempt is in %s", memories_error_message(error),
+    visit_remark(visit, "the agent's request was refused: %s; the next attempt is in %s", memories_error_message(error),
                  clock_duration_text(pause_ms(visit)).text);
     finish(visit, ACT_FAILED);
 }

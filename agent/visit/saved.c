@@ -35,7 +35,8 @@ static json_object *read_document(const struct saved *saved, const char *id)
     AUTO_JSON json_object *document = json_object_from_file(saved->path);
     if (json_object_is_type(document, json_type_object))
         return STEAL(document);
-    log_line(LOG_WARNING, id, "%s is damaged or can't be read; continuing without it", saved->path);
+    log_line(LOG_WARNING, id, "the agent's state file %s is damaged or can't be read; continuing without it",
+             saved->path);
     return json_object_new_object();
 }
 

@@ -158,7 +158,7 @@ static int answer_metrics(struct request *request)
     const struct span *span = ARRAY_FIND(spans, ARRAY_COUNT(spans), name, request_parameter(request, "span"));
     if (!span)
         return problem_invalid(&request->problem, "span",
-                               "expected a span of 10m, 1h, 6h, 24h or 7d as the time range of the metrics");
+                               "the time range of the metrics must be 10m, 1h, 6h, 24h or 7d");
     return ask_provider(request, entry, (struct question){ .call = call_metrics, .span = *span },
                         COSTLY_METRICS_KEEP_MS);
 }

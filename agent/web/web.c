@@ -86,7 +86,8 @@ static int start(const struct settings *settings, const struct endpoint *address
     long port = address->port;
     AUTO_FD int listener = -1;
     if (socket_listen(address->host, &port, &listener, problem))
-        return FAIL(problem, "%s; give --listen another port, or 0 for any free one", problem->message);
+        return FAIL(problem, "%s; choose another port with --listen, or use port 0 to pick any free port",
+                    problem->message);
     if (access_read_tokens(settings, &web.tokens, problem))
         return problem->status;
     contexts_open(settings);

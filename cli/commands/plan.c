@@ -481,7 +481,8 @@ int run_export(struct program *program)
                  "it in.\n# With --reveal the values are printed, and the file can be deployed without this "
                  "deployment.");
         if (strstr(text, " bundle:"))
-            puts("# bundle:... stands for files that are kept until the deployment is deleted. Then write their path.");
+            puts("# bundle:... refers to stored files, which are kept until the deployment is deleted. After "
+                 "that, replace the reference with the path of your files.");
         fputs(text, stdout);
     }
     memories_free(text);

@@ -256,7 +256,9 @@ int run_update(struct program *program)
         report_advice(program, "The deployment is stopped. To start it, run: memories start %s",
                       settings->arguments[0]);
     if (is_file)
-        report_advice(program, "name the deployment before the file: memories update ID %s", settings->arguments[0]);
+        report_advice(program,
+                      "the first argument must be the deployment's name or id, not a file: memories update ID %s",
+                      settings->arguments[0]);
     if (code == EXIT_OK && settings->argument_count < 2)
         project_advise_reading(program, settings->arguments[0]);
     return code;

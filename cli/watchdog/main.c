@@ -41,7 +41,8 @@ static void resume(memories_context *context, char **arguments, memories_error *
 int main(int count, char **arguments)
 {
     if (count != ARGUMENTS) {
-        fputs("memories-watchdog is started by memories, with: ID REVISION finish|start STATE_DIR PLUGIN_PATH\n",
+        fputs("memories-watchdog is only meant to be run by memories; its arguments are: ID REVISION "
+              "finish|start STATE_DIR PLUGIN_PATH\n",
               stderr);
         return 2;
     }

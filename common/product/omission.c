@@ -62,6 +62,8 @@ bool omission_of_plugin(const char *kind, const char *name, struct omission *omi
     snprintf(omission->problem, sizeof omission->problem, "memories was built without the %s %s (--with-plugins)", kind,
              name);
     snprintf(omission->hint, sizeof omission->hint,
-             "install the plugin separately, or rebuild memories with %s in --with-plugins", name);
+             "install the plugin separately, or rebuild memories with %s added to the configure option "
+             "--with-plugins",
+             name);
     return true;
 }

@@ -97,7 +97,7 @@ static int check_directory(const char *path, memories_error **error)
     }
     if (info.st_mode & (S_IWGRP | S_IWOTH)) {
         error_set(error, MEMORIES_DENIED, "%s is writable by other users", path);
-        error_hint(error, "the directory's mode must be 0700: chmod go-w %s", path);
+        error_hint(error, "only the owner may have write access to the directory; run: chmod go-w %s", path);
         return MEMORIES_DENIED;
     }
     return 0;

@@ -58,7 +58,8 @@ char *user_acting(memories_error **error)
         error_set(error, MEMORIES_INVALID, "the value must be a single line of UTF-8 with at most %d bytes",
                   ACTOR_BYTES_MAX);
         error_where(error, "MEMORIES_ACTOR");
-        error_hint(error, "set the variable to the name of the person or job that runs this command, or unset it");
+        error_hint(error, "set MEMORIES_ACTOR to the name of the person or job that runs this command, or unset the "
+                          "variable");
         return NULL;
     }
     AUTO_FREE char *account = user_name(geteuid());

@@ -279,8 +279,8 @@ static json_object *by_key(json_object *discovered, memories_error **error)
             json_get_bool(resource, "replaced", false))
             continue;
         if (json_get(found, key)) {
-            error_set(error, MEMORIES_CONFLICT, "two resources are tagged as %s", key);
-            error_hint(error, "remove the resource that is not in use, or remove its tag");
+            error_set(error, MEMORIES_CONFLICT, "two resources at the provider are both tagged as %s", key);
+            error_hint(error, "delete whichever of the two resources is not in use, or remove that resource's tag");
             return NULL;
         }
         if (json_set(found, key, json_ref(resource)))

@@ -16,8 +16,9 @@ static json_object *graph_index(json_object *resources, memories_error **error)
         const char *key = json_get_string(json_object_array_get_idx(resources, i), "key");
         if (json_object_object_get_ex(index, key, NULL)) {
             error_set(error, MEMORIES_INVALID, "two resources have the key %s", key);
-            error_hint(error, "this is a defect in the provider's function `lower`, which translates the deployment "
-                              "specification into resources");
+            error_hint(error,
+                       "this is a defect in the provider plugin's function `lower`, which translates the deployment "
+                       "specification into resources");
             return NULL;
         }
         if (json_set_int(index, key, (int64_t)i))

@@ -217,8 +217,8 @@ int engine_report_unseen(const struct engine *engine, const char *key, memories_
               engine->provider->name, (long long)(engine->unseen_limit_ms / 1000));
     error_where(error, "%s", key);
     error_deployment_hint(error,
-                          "when the machine responds again, continue with: memories resume %s; if it is permanently "
-                          "gone, abandon it with --forget of heal or delete",
+                          "when the machine responds again, continue with: memories resume %s; if the machine is "
+                          "permanently gone, run `memories heal` or `memories delete` with --forget",
                           engine->deployment);
     return MEMORIES_FAILED;
 }

@@ -121,7 +121,8 @@ static int check_order(const struct plan *plan, memories_error **error)
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
                            "apply the changes in two updates: the first without the new dependency between the "
                            "resources, and the second with it",
-                           "these changes depend on each other: %s", listed ? listed : "");
+                           "the planned changes can't be ordered, because they depend on each other: %s",
+                           listed ? listed : "");
 }
 
 int plan_order(struct planner *planner)

@@ -41,7 +41,7 @@ static char *advice_of(json_object *record, bool is_new)
         return NULL;
     return is_asked || is_new || is_unasked()
                ? strdup("add this machine's IP address to `network.operators`")
-               : text_format("`memories %s %s` allows access from this machine",
+               : text_format("run `memories %s %s` to allow access from this machine",
                              json_get(record_choices(record), "team") ? "status" : "update", record_id(record));
 }
 

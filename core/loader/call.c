@@ -246,7 +246,7 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
 static int missing_slot(const struct plugin *plugin, const char *slot_name, memories_error **error)
 {
     return error_set(error, MEMORIES_UNSUPPORTED,
-                     "%s %s does not support this operation: it does not implement the slot %s",
+                     "%s %s does not support this operation: the plugin does not implement the callback \"%s\"",
                      plugin_kind_name(plugin->kind), plugin->name, slot_name);
 }
 

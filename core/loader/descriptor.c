@@ -60,7 +60,7 @@ static enum load_failure check_head(const char *path, const struct memories_plug
 {
     if (descriptor->magic != MEMORIES_PLUGIN_MAGIC)
         return refuse(LOAD_NOT_A_PLUGIN, path, defect_hint, error,
-                      "the plugin's descriptor begins with 0x%08x, expected 0x%08x", descriptor->magic,
+                      "the plugin's descriptor begins with the magic number 0x%08x, expected 0x%08x", descriptor->magic,
                       MEMORIES_PLUGIN_MAGIC);
     enum load_failure failure =
         check_version(path, descriptor->abi_major, descriptor->abi_minor, descriptor->abi_minor_needed, error);
@@ -99,7 +99,8 @@ static enum load_failure copy_ops(const char *path, const struct memories_plugin
         return refuse(LOAD_TRUNCATED, path, defect_hint, error, "the plugin's descriptor has no table of operations");
     if (descriptor->ops_size < least)
         return refuse(LOAD_TRUNCATED, path, defect_hint, error,
-                      "the plugin's descriptor says that the operations have %u bytes, expected at least %zu",
+                      "the plugin's descriptor gives the size of its table of operations as %u bytes, expected at "
+                      "least %zu",
                       descriptor->ops_size, least);
     uint32_t size;
     memcpy(&size, descriptor->ops, sizeof size);

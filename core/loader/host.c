@@ -94,7 +94,7 @@ static void host_release(struct memories_call *call, const void *first)
     if (last)
         free_memory(newest);
     else
-        call_defect(call, "released memory that host->allocate did not return");
+        call_defect(call, "released memory that was not allocated with host->allocate");
 }
 
 static void host_log(struct memories_call *call, int32_t level, const char *text)
@@ -113,8 +113,7 @@ static int32_t host_cancelled(struct memories_call *call)
 
     memories_error *error = NULL;
     error_set(&error, MEMORIES_TIMEOUT,
-              "the time limit has passed, and %s is still running its slot %s (a plugin "
-              "callback)",
+              "the time limit has passed, and %s is still running its callback \"%s\"",
               call->plugin->path, call->slot);
     call_report(call, error);
     return true;

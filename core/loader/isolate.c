@@ -56,15 +56,14 @@ static int32_t fail_crashed(struct remote *remote, uint64_t generation, struct m
     if (remote->process.pid && remote->process.generation == generation)
         plugin_process_bury(&remote->process);
     AUTO_FREE char *message =
-        text_format("the process of %s %s exited in the slot %s: %s", plugin_kind_name(plugin->kind), plugin->name,
-                    call->slot, remote->process.ending ? remote->process.ending : "the cause is unknown");
+        text_format("the process of %s %s exited while running the callback \"%s\": %s", plugin_kind_name(plugin->kind),
+                    plugin->name, call->slot, remote->process.ending ? remote->process.ending : "the cause is unknown");
     pthread_mutex_unlock(&remote->lock);
     const char *id = call->environment->deployment;
     AUTO_FREE char *next_step =
-        id ? text_format(
-                 "the progress so far is recorded: memories resume %s continues, memories delete %s deletes the "
-                 "deployment; ",
-                 id, id)
+        id ? text_format("the progress so far is recorded: to continue, run `memories resume %s`; to delete the "
+                         "deployment, run `memories delete %s`; ",
+                         id, id)
            : NULL;
     AUTO_FREE char *hint = text_format("%sreport this to the plugin's author%s%s", next_step ? next_step : "",
                                        plugin->homepage ? ": " : "", plugin->homepage ? plugin->homepage : "");

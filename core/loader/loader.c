@@ -82,7 +82,7 @@ enum load_failure loader_check_path(const char *path, struct stat *info, memorie
         const char *next_step = memories_error_hint(problem), *cause = memories_error_cause(problem);
         return refuse(LOAD_UNTRUSTED_PATH, path,
                       next_step ? next_step
-                                : "use a path to the plugin in which you can read every directory and symbolic link",
+                                : "load the plugin from a path in which you can read every directory and symbolic link",
                       error, "the plugin is not safe to load: %s%s%s", memories_error_message(problem),
                       cause ? ": " : "", cause ? cause : "");
     }
@@ -128,8 +128,8 @@ enum load_failure loader_check_object(const char *path, memories_error **error)
     if (!object_check(path, &problem))
         return LOAD_OK;
     const char *cause = memories_error_cause(problem);
-    return refuse(LOAD_LINK, path, "install or rebuild the plugin, for this machine", error, "it is %s%s%s",
-                  memories_error_message(problem), cause ? ": " : "", cause ? cause : "");
+    return refuse(LOAD_LINK, path, "install a build of the plugin for this machine, or rebuild the plugin here", error,
+                  "it is %s%s%s", memories_error_message(problem), cause ? ": " : "", cause ? cause : "");
 }
 
 static lt_dlhandle open_with_libltdl(const char *path)
@@ -226,8 +226,8 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
         if (!plugin->ops.topology.act)
             return error_set(
                 error, MEMORIES_INVALID,
-                "the plugin declares the action %s, but does not implement the slot act (the plugin callback "
-                "that runs actions)",
+                "the plugin declares the action %s, but does not implement the callback \"act\", which runs "
+                "actions",
                 name);
         AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, name, error) : NULL;
         if (document && !schema)

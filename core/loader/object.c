@@ -76,7 +76,7 @@ int object_check(const char *path, memories_error **error)
     if (got < 0)
         return error_set_errno(error, errno, "unreadable");
     if (got < SELFMAG)
-        return error_set(error, MEMORIES_FAILED, "not a shared object: it has %zd bytes", got);
+        return error_set(error, MEMORIES_FAILED, "not a shared object: the file has only %zd bytes", got);
     if (got < (ssize_t)sizeof header && !memcmp(header.e_ident, ELFMAG, SELFMAG))
         return cut_short((uint64_t)got, sizeof header, error);
     return FIRST_FAILURE(check_header(&header, error), check_segments(fd, &header, (uint64_t)info.st_size, error));

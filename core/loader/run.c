@@ -50,7 +50,8 @@ static const char *broken_rule(struct memories_call *call, const struct memories
     if (!command->words || !*command->words)
         return "without a program";
     if (command->node ? call->plugin->kind != MEMORIES_PLUGIN_TOPOLOGY : command->service != NULL)
-        return command->node ? "on a node, which only topologies may do" : "with a service, but without a node";
+        return command->node ? "on a node, but only topology plugins may run commands on nodes"
+                             : "for a service, without specifying the node to run the command on";
     LOCK_SCOPE(&call->lock);
     json_each_string(call->environment->hidden, secret)
         run_remember_secret(call, secret);

@@ -72,7 +72,7 @@ json_object *search_path_files(const char *search_path)
 static enum load_failure refuse_relative(const char *directory, memories_error **error)
 {
     return refuse(LOAD_UNTRUSTED_PATH, directory, PATH_HINT "; write every directory as an absolute path", error,
-                  "the plugin search path has a relative directory, expected an absolute one");
+                  "the plugin search path contains a relative directory, expected an absolute path");
 }
 
 static enum load_failure check_search_path(const char *search_path, memories_error **error)
@@ -220,7 +220,8 @@ const struct plugin *loader_open_isolated(uint32_t kind, const char *name, const
 {
     AUTO_FREE char *path = NULL;
     if (loader_find_builtin(kind, name))
-        refuse(LOAD_NOT_FOUND, NULL, "use a build of memories with plugins in separate files", error,
+        refuse(LOAD_NOT_FOUND, NULL,
+               "use a build of memories in which the plugins are separate files instead of being built in", error,
                "%s %s is built into the library, so it can't run in a separate process", plugin_kind_name(kind), name);
     else if (!find(kind, name, search_path_or_default(search_path), &path, error))
         return loader_open_isolated_file(path, NULL, error);
@@ -291,8 +292,9 @@ static int list_file(struct listing *listing, const char *path, const char *modu
     enum load_failure failure = LOAD_OK;
     const char *first = json_get_string(listing->first, module);
     if (first || strcmp(path, preferred)) {
-        failure = refuse(LOAD_DUPLICATE, path, "remove one of the two files, or change the order of the search path",
-                         &error, "%s comes first and is used", first ? first : preferred);
+        failure =
+            refuse(LOAD_DUPLICATE, path, "remove one of the two files, or change the order of the search path", &error,
+                   "this plugin file is ignored, because %s comes first and is used", first ? first : preferred);
         return add_entry(listing, path, NULL, failure, error);
     }
     if (json_set_string(listing->first, module, path))

@@ -30,7 +30,7 @@ static int check_owner(const char *path, const struct stat *info, memories_error
         return 0;
     error_set(error, MEMORIES_DENIED, "%s belongs to user %u, expected root or user %u", path, (unsigned)info->st_uid,
               (unsigned)geteuid());
-    error_hint(error, "use a plugin that you or root installed, or take ownership of it: chown %u %s",
+    error_hint(error, "use a plugin that you or root installed, or take ownership of the path: chown %u %s",
                (unsigned)geteuid(), path);
     return MEMORIES_DENIED;
 }

@@ -255,8 +255,8 @@ static int lock_directory(const char *directory, int *fd, memories_error **error
  * (sqlite.org/howtocorrupt.html, 2.2). */
 static int create_private(const char *path, memories_error **error)
 {
-    const char *hint = "you must own the state directory and be able to write to it; choose another directory: "
-                       "--state-dir, or MEMORIES_STATE_DIR";
+    const char *hint = "you must own the state directory and be able to write to it; to choose another directory, "
+                       "use --state-dir, or set MEMORIES_STATE_DIR";
     AUTO_FD int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     bool is_there = fd >= 0 || errno == EEXIST;
     if (is_there && !chmod(path, 0600))
@@ -266,9 +266,8 @@ static int create_private(const char *path, memories_error **error)
                : is_there   ? error_set_errno(error, errno, "can't restrict the permissions of the store %s", path)
                             : error_set_errno(error, errno, "can't create the store %s", path);
     if (is_read_only)
-        hint = "memories writes to the state directory even for read-only commands, because other processes may be "
-               "changing the deployments: make the file system writable, or use a copy of the directory: "
-               "--state-dir, or MEMORIES_STATE_DIR";
+        hint = "even read-only commands write to the state directory: make the file system writable, or "
+               "copy the directory and select the copy with --state-dir, or with MEMORIES_STATE_DIR";
     if (is_read_only || is_refused)
         error_hint(error, "%s", hint);
     return code;
@@ -511,7 +510,8 @@ int column_json(const struct store *store, sqlite3_stmt *statement, int column, 
     error_set(error, MEMORIES_FAILED, "the stored document \"%s\" is damaged", sqlite3_column_name(statement, column));
     error_where(error, "%s", store->path);
     error_cause(error, "%s", memories_error_message(problem));
-    error_hint(error, "restore the file from a backup, or move it away and run for each deployment: memories recover");
+    error_hint(error, "restore the database file from a backup, or move the file away and record each deployment "
+                      "again with: memories recover");
     return MEMORIES_FAILED;
 }
 

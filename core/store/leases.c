@@ -149,14 +149,15 @@ static int busy(const char *deployment, const char *owner, int64_t since_ms, mem
     json_object *holder = lease_holder(owner, since_ms);
     if (!holder)
         return error_no_memory(error);
-    error_set(error, MEMORIES_BUSY, "%s is being worked on by process %lld of %s on %s since %s", deployment,
-              (long long)json_get_int(holder, "pid", 0), json_get_string(holder, "user"),
+    error_set(error, MEMORIES_BUSY, "%s is being worked on by process %lld of %s on %s, which started its work at %s",
+              deployment, (long long)json_get_int(holder, "pid", 0), json_get_string(holder, "user"),
               json_get_string(holder, "host"), json_get_string(holder, "since"));
     if (json_get(holder, "reason"))
         error_cause(error, "%s: %s", json_get_string(holder, "program"), json_get_string(holder, "reason"));
     error_hint(error, "wait until that operation has finished, or %s; an interrupted operation can be resumed",
-               is_this_process(owner) ? "stop the other call that this program is running, with memories_interrupt"
-                                      : "stop that process");
+               is_this_process(owner)
+                   ? "call memories_interrupt to stop the other library call that this program is running"
+                   : "stop that process");
     error_holder(error, holder);
     return MEMORIES_BUSY;
 }

@@ -49,8 +49,8 @@ static int replace(struct store *store, const char *deployment, int64_t revision
     if (!present)
         return failed ? failed : MEMORIES_FAILED;
     if (!json_equal(present, former))
-        return error_set(error, MEMORIES_CONFLICT, "another process has just recorded the data history of %s",
-                         deployment);
+        return error_set(error, MEMORIES_CONFLICT,
+                         "another process changed the recorded data history of %s at the same time", deployment);
     if (sqlite3_exec(store->database, CREATE_LINEAGES, NULL, NULL, NULL) != SQLITE_OK)
         return database_error(store, "record the deployment's data history", error);
     return DATABASE_RUN(store, "record the deployment's data history", error,

@@ -63,9 +63,9 @@ refused without_entry_point not-a-plugin 'the file exports neither provider_brok
 refused metadata_too_new needs-newer-core 'the plugin requires plugin ABI 1.99'
 refused metadata_other_major other-major 'the plugin was built for plugin ABI 2.0'
 refused metadata_other_name name-mismatch 'the plugin identifies itself as provider'
-refused wrong_magic not-a-plugin "the plugin's descriptor begins with 0x12345678"
+refused wrong_magic not-a-plugin "the plugin's descriptor begins with the magic number 0x12345678"
 refused without_create missing-slot 'create'
-refused short_ops truncated "the plugin's descriptor says that the operations have 32 bytes"
+refused short_ops truncated "the plugin's descriptor gives the size of its table of operations as 32 bytes"
 refused describe_gives_rubbish init-failed "the plugin's description is invalid"
 
 # All that is wrong is told at once.

@@ -79,7 +79,7 @@ rm child
 variant "converge) sleep 600 & echo \$! >$test_dir/child; wait ;;"
 sed -i 's/"plan"]/"plan", "converge"]/' $idle
 expect 1 memories deploy idle.yaml --timeout 10
-contains "$err" "is still running its slot converge"
+contains "$err" 'is still running its callback "converge"'
 wait_until 30 has_ended
 
 echo "any bytes, and more of them than a pipe holds; mistakes in answers are warned of"

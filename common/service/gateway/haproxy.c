@@ -162,8 +162,8 @@ static int describe_end(const struct haproxy *haproxy, int status, struct proble
     if (WEXITSTATUS(status) == EXIT_NOT_RUN)
         return FAIL(problem, "%s can't be run", haproxy->program);
     return FAIL(problem,
-                "%s exited with status %d, for the reason shown above; if the reason is an unknown keyword, install "
-                "version 2.4.19 or later",
+                "%s exited with status %d, for the reason shown above; if the reason is an unknown keyword, "
+                "install HAProxy 2.4.19 or later",
                 haproxy->program, WEXITSTATUS(status));
 }
 

@@ -144,7 +144,8 @@ static int check_site(struct exchange *exchange)
     snprintf(url, sizeof url, "%s://%s", is_tls ? "https" : "http", host);
     const char *relayed = exchange->service->settings.is_relayed ? request_header(request, BASE_URL_HEADER) : NULL;
     if (relayed && !is_base_url(relayed))
-        return problem_invalid(&request->problem, BASE_URL_HEADER, "expected http:// or https://, and NAME[:PORT]");
+        return problem_invalid(&request->problem, BASE_URL_HEADER,
+                               "expected a base URL of the form http://NAME[:PORT] or https://NAME[:PORT]");
     if (!(request->base_url = relayed ? relayed : arena_copy(&request->arena, url, strlen(url))))
         return problem_no_memory(&request->problem);
     if (origin && strcasecmp(origin, url))

@@ -105,8 +105,10 @@ static int take_token(struct tokens *tokens, char **words, size_t count, struct 
         return problem_invalid(problem, NULL, "expected the access right \"read\", \"write\" or \"replicate\"");
     if (strcmp(words[2], "*")) {
         if (!space_is_name(words[2]))
-            return problem_invalid(problem, NULL,
-                                   "expected * or the name of a space: 1 to 63 letters, digits and . _ @ -");
+            return problem_invalid(
+                problem, NULL,
+                "expected * (all spaces) or the name of one space, which has 1 to 63 letters, digits and . _ "
+                "@ -");
         if (token.right == RIGHT_REPLICATE)
             return problem_invalid(
                 problem, NULL, "the access right \"replicate\" applies to all spaces: write * as the token's space");

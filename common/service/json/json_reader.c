@@ -133,8 +133,8 @@ bool json_reader_member(struct json_reader *reader, struct json_span *name)
     if (!goes_on(reader, '}', "a comma or } is expected"))
         return false;
     if (look(reader) != '"')
-        return fail(reader,
-                    comes(reader, "}") ? "a comma is not allowed before }" : "a name in double quotes is expected");
+        return fail(reader, comes(reader, "}") ? "a comma is not allowed before }"
+                                               : "a field name in double quotes is expected");
     return json_reader_string(reader, name) && (take(reader, ':') || fail(reader, "a colon is expected"));
 }
 

@@ -23,7 +23,7 @@ static int read_source(const struct text_source *source, size_t offset, char *by
     if (got != (ssize_t)count)
         return problem_set(problem, 500, "unreadable",
                            "the server can't read its temporary copy of the request body (%s); try again",
-                           got < 0 ? strerror(errno) : "the copy is shorter than expected");
+                           got < 0 ? strerror(errno) : "the temporary file is shorter than expected");
     return 0;
 }
 

@@ -91,7 +91,7 @@ int socket_check_health(const char *text, long port, struct health_answer *answe
         return FAIL(problem, "no answer from the program behind the gateway at %s port %ld", text, port);
     }
     answer->failure = PROBE_UNHEALTHY;
-    return FAIL(problem, "%s port %ld is unhealthy: %.*s", text, port, (int)strcspn(answer->head, "\r\n"),
+    return FAIL(problem, "the server at %s port %ld is unhealthy: %.*s", text, port, (int)strcspn(answer->head, "\r\n"),
                 answer->head);
 }
 

@@ -32,7 +32,7 @@ int text_file_read_token(const char *option, const char *path, char **token, str
     while (*end > ' ' && *end <= '~')
         end++;
     if (end == *token || end[strspn(end, " \t\r\n")])
-        return FAIL(problem, "%s %s: expected one word of visible ASCII characters", option, path);
+        return FAIL(problem, "%s %s: the file must contain a single word of visible ASCII characters", option, path);
     *end = '\0';
     return 0;
 }

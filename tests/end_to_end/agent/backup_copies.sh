@@ -73,7 +73,7 @@ agent_stop
 mood "$hang"
 expect 0 memories update one --set backup.copy_timeout=1s
 on_day 4
-await_event "copier timed out after 1s (if the copy needs longer, raise backup.copy_timeout)"
+await_event "copier timed out after 1s (if copying a backup takes longer, raise \`backup.copy_timeout\`)"
 agent_stop
 wait_until 30 has_ended
 

@@ -5,7 +5,7 @@
 . "$srcdir/tests/end_to_end/lib/gated.sh"
 
 expect 2 env MEMORIES_AGENT_CLOCK=soon "$MEMORIES_LIBEXEC_DIR/memories-agent"
-contains "$err" "MEMORIES_AGENT_CLOCK is not ORIGIN:SPEED"
+contains "$err" "MEMORIES_AGENT_CLOCK does not have the form ORIGIN:SPEED"
 
 # The deployments come after the agent. Only the first one waits for the gate.
 agent_clock 60

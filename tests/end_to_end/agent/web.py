@@ -71,7 +71,7 @@ class Served(unittest.TestCase):
     def test_wrong_requests_are_told_so(self):
         for part in PARTS:
             self.assertEqual(self.agent.get(f"/page/{part}/..%2F%22").status, 404, part)
-        self.assertIn("expected a span", self.agent.get(f"/page/metrics/{speaker.id}?span=1y").json["error"]["message"])
+        self.assertIn("the time range", self.agent.get(f"/page/metrics/{speaker.id}?span=1y").json["error"]["message"])
         self.assertIn(b"has no node nobody", self.agent.get(f"/page/logs/{speaker.id}?node=nobody").body)
 
     def test_the_list_and_the_details(self):
@@ -151,7 +151,7 @@ class Starts(unittest.TestCase):
         with socket.create_server(("127.0.0.1", 0)) as taken:
             self.assertIn("another port", memories("agent", "--listen", str(taken.getsockname()[1]), status=1))
         self.addCleanup(os.remove, f"{DIRECTORY}/metrics.token")
-        for token, complaint in (("", "one word"), ("short", "at least 20"),
+        for token, complaint in (("", "single word"), ("short", "at least 20"),
                                  (read_token("page"), "same as the status page's token")):
             with open(f"{DIRECTORY}/metrics.token", "w") as file:
                 file.write(token)

@@ -46,7 +46,7 @@ contains "$out" ": 0 operations"
 move 203.0.113.2
 expect 0 memories status "$id" --json
 contains "$out" "0 of 3 members"
-contains "$out" "the firewall allows access from 203.0.113.1/32 only (\`memories update $id\` allows access from this machine)"
+contains "$out" "the firewall allows access from 203.0.113.1/32 only (run \`memories update $id\` to allow access from this machine)"
 recovered
 contains "$err" "firewall/rules: rules differs from the configuration: memories update $id FILE would change it"
 expect 0 memories status "$id" --json
@@ -58,7 +58,7 @@ move 203.0.113.3
 lost=$(cloud_ask 'state["instance"][0]["id"]')
 cloud_steer terminate "[\"$lost\"]"
 memories heal "$id" >"$test_dir/said" 2>&1 && fail "healed without asking the others"
-contains "$(cat "$test_dir/said")" "\`memories update $id\` allows access from this machine"
+contains "$(cat "$test_dir/said")" "run \`memories update $id\` to allow access from this machine"
 memories update "$id" >"$test_dir/said" 2>&1 || contains "$(cat "$test_dir/said")" "memories heal"
 wait_until 60 healthy 2
 expect 0 memories heal "$id"

@@ -240,7 +240,7 @@ is_wrong() {
 is_wrong '{"x": {"schema": {"type": "text"}}}' "the plugin's description is invalid"
 is_wrong '{"X y": {}}' description.actions
 build -I"$srcdir/include" -DWITHOUT_ACT
-is_wrong '{"x": {}}' "not implement the slot act"
+is_wrong '{"x": {}}' 'not implement the callback "act"'
 
 build -I"$srcdir/tests/abi/1.1" -DWITHOUT_ACT
 describe '["of its own"]'

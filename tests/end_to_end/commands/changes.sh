@@ -113,7 +113,7 @@ expect 1 memories --quiet update work --set 'workload.release=["false"]' --no-ro
 expect 2 memories plan work --detailed-exitcode
 contains "$out" "ship the version on record"
 contains "$(memories releases work)" "(has not worked yet)"
-contains "$(memories export work --reveal)" "# bundle:... stands for files"
+contains "$(memories export work --reveal)" "# bundle:... refers to stored files"
 expect 0 memories --quiet delete work
 
 # ---- a cluster: one after the other; and a member that goes takes what it stores with it ----

@@ -45,6 +45,6 @@ for command in list "show first"; do
     # shellcheck disable=SC2086 # two words
     expect 1 memories $command
     contains "$err" "can't use the store $MEMORIES_STATE_DIR/memories.db: Read-only file system
-  memories writes to the state directory even for read-only commands, because other processes may be changing the deployments"
+  even read-only commands write to the state directory: make the file system writable"
 done
 umount "$MEMORIES_STATE_DIR"

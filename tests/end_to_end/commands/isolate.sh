@@ -54,16 +54,16 @@ expect 0 memories delete crashed
 
 # Isolated it is an error; what was made is removed by the next process.
 expect 1 env MEMORIES_FAKE_CRASH='create node/node2' memories deploy "$three" --name crashed --isolate fake
-contains "$err" 'the process of provider fake exited in the slot create: the process was killed by signal 6 (Aborted)'
+contains "$err" 'the process of provider fake exited while running the callback "create": the process was killed by signal 6 (Aborted)'
 contains "$err" 'deploy with --keep-on-failure'
-equal "$(printf '%s\n' "$err" | grep -c '^memories: .*exited in the slot create')" 1 # three nodes, one reason
+equal "$(printf '%s\n' "$err" | grep -c '^memories: .*exited while running the callback "create"')" 1 # three nodes, one reason
 case $err in *'memories resume'*) fail "it advises to go on with what is gone: $err" ;; esac
 expect 4 memories show crashed
 equal "$(find "$MEMORIES_STATE_DIR/fake" -name '*.json')" ''
 
 # Kept: the journal knows what happened, also of the object that was made before the crash; the deployment is resumed.
 expect 1 env MEMORIES_FAKE_CRASH='create node/node2 after' memories deploy "$three" --name kept --keep-on-failure --set isolate=provider
-contains "$err" 'exited in the slot create'
+contains "$err" 'exited while running the callback "create"'
 expect 0 memories show kept --audit
 contains "$out" 'Status: failed'
 contains "$(objects)" 'node/node2'
@@ -75,9 +75,9 @@ expect 0 memories delete kept
 # A crash while it looks, and while it deletes.
 expect 0 memories deploy "$three" --name watched
 expect 1 env MEMORIES_FAKE_CRASH='read node/node1' memories show watched --isolate provider-fake
-contains "$err" 'exited in the slot read'
+contains "$err" 'exited while running the callback "read"'
 expect 1 env MEMORIES_FAKE_CRASH='destroy node/node1 after' memories delete watched --isolate provider-fake
-contains "$err" 'exited in the slot destroy'
+contains "$err" 'exited while running the callback "destroy"'
 expect 0 memories delete watched
 equal "$(find "$MEMORIES_STATE_DIR/fake" -name '*.json')" ''
 

@@ -77,7 +77,7 @@ expect 0 memories update my-shop
 contains "$err" "No changes"
 contains "$err" "did not read memories.yaml or your local changes"
 expect 0 memories plan my-shop
-contains "$err" "To preview them, run: memories plan"
+contains "$err" "To preview those changes, run: memories plan"
 expect 0 memories run -- my-shop cat version
 equal "$out$err" two
 expect 4 memories run my-shpo -- cat version

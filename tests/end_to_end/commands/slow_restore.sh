@@ -13,7 +13,7 @@ expect 0 etcdctl put colour green
 
 printf '#!/bin/sh\nexec sleep 900\n' | install -D /dev/stdin hanging/etcdutl
 expect 1 env PATH="$PWD/hanging:$PATH" timeout 60 memories restore one one.backup --timeout 5
-contains "$err" "is still running its slot restore"
+contains "$err" 'is still running its callback "restore"'
 expect 0 memories status one --exit-code
 equal "$(etcdctl get colour --print-value-only)" green
 expect 0 memories delete one

@@ -8,10 +8,10 @@ node=$(jq -r '.objects | to_entries[] | select(.value.key == "node/node1") | .ke
 
 for how in blocks chatters; do
     expect 1 env MEMORIES_FAKE_GONE="$node $how" timeout 90 memories start box --isolate fake --timeout 5
-    contains "$err" 'is still running its slot read'
+    contains "$err" 'is still running its callback "read"'
     expect 0 memories resume box
 done
 
 echo '{topology: fake, provider: fake, name: slow, config: {fake_nodes: 1, fake: {delay_ms: 900000}}}' >slow.yaml
 expect 1 env MEMORIES_STATE_DIR="$test_dir/slow" timeout 90 memories deploy slow.yaml --keep-on-failure --timeout 5
-contains "$err" 'is still running its slot create'
+contains "$err" 'is still running its callback "create"'

@@ -20,7 +20,7 @@ MEMORIES_ACTOR=ann memories update shop memories.yaml >"$test_dir/updated" 2>&1 
 update=$!
 wait_until 60 test -e "$test_dir/began"
 expect 5 memories stop shop
-contains "$err" "is being worked on by process $update of ann as $account on $(uname -n) since 20"
+contains "$err" "is being worked on by process $update of ann as $account on $(uname -n), which started its work at 20"
 expect 0 memories releases shop
 : >"$test_dir/go"
 wait "$update" || fail "update ended with $?: $(cat "$test_dir/updated")"

@@ -13,7 +13,7 @@ echo '{topology: waiting, provider: local, name: pair, config: {isolation: proce
 echo "a plan that hangs"
 touch "$moods/plan-hangs"
 expect 1 timeout 60 memories deploy pair.yaml --timeout 1
-contains "$err" 'is still running its slot plan'
+contains "$err" 'is still running its callback "plan"'
 rm "$moods/plan-hangs"
 expect 0 memories deploy pair.yaml --json
 id=$(echo "$out" | jq -r .id)

@@ -33,7 +33,7 @@ class Mistakes(unittest.TestCase):
     def test_options(self):
         self.refused(2, "--gateway and --certificate must be given together", "--gateway")
         self.refused(1, "--cache /nonexistent: No such file", "--cache", "/nonexistent")
-        self.refused(1, "--token /dev/null: expected one word", "--token", "/dev/null")
+        self.refused(1, "--token /dev/null: the file must contain a single word", "--token", "/dev/null")
 
     def test_settings_are_refused_with_the_key_that_is_wrong(self):
         for settings, message in (

@@ -200,7 +200,9 @@ static const struct refusal {
                                  ",\"depends_on\":[\"net\"]},"
                                  "{\"key\":\"user\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"inputs\":{"
                                  "},\"depends_on\":[\"old\"]}]",
-      MEMORIES_UNSUPPORTED, "these changes depend on each other: delete net, create net, update user, delete old",
+      MEMORIES_UNSUPPORTED,
+      "the planned changes can't be ordered, because they depend on each other: delete net, create net, update user, "
+      "delete old",
       NULL },
 };
 

@@ -38,8 +38,8 @@ static const struct {
     const char *record, *error;
 } records[] = {
     { "{\"id\": \"one\", " SPEC("", "true") ", " CHOICES(HOME) "}",
-      "no connection; the firewall allows access from 198.51.100.7/32 only (`memories update one` allows access from "
-      "this machine)" },
+      "no connection; the firewall allows access from 198.51.100.7/32 only (run `memories update one` to allow access "
+      "from this machine)" },
     { "{\"id\": \"one\", " SPEC("\"source_ranges\": [" HOME "]", "true") ", " CHOICES(HOME) "}",
       "no connection; the firewall allows access from 198.51.100.7/32 only (add this machine's IP address to "
       "`network.operators`)" },

@@ -206,7 +206,7 @@ static const struct {
     { gives_no_text, MEMORIES_INTERNAL, DEFECT "returned an invalid result: no text" },
     { gives_too_much, MEMORIES_INTERNAL,
       DEFECT "returned an invalid result: the document is larger than 67108864 bytes" },
-    { releases_twice, MEMORIES_INTERNAL, DEFECT "released memory that host->allocate did not return" },
+    { releases_twice, MEMORIES_INTERNAL, DEFECT "released memory that was not allocated with host->allocate" },
     { reports_a_short_detail, MEMORIES_INTERNAL,
       DEFECT "reported an error without a complete struct memories_error_detail" },
     { reports_a_good_code, MEMORIES_INTERNAL,
@@ -226,8 +226,7 @@ static const struct {
     { uses_the_identity, MEMORIES_NOT_FOUND,
       "there is no TLS identity \"deployment\": this plugin call does not belong to a deployment" },
     { NULL, MEMORIES_UNSUPPORTED,
-      "provider test does not support this operation: it does not implement the slot "
-      "lower" },
+      "provider test does not support this operation: the plugin does not implement the callback \"lower\"" },
 };
 
 static int32_t call_instance(void *instance, struct memories_call *call, const char *request)

@@ -190,10 +190,9 @@ static void *read_many(void *argument)
         }
         deployment->failures++;
         ck_assert_int_eq(memories_error_code(error), MEMORIES_FAILED);
-        ck_assert_msg(
-            strstr(memories_error_message(error),
-                   "the process of provider fake exited in the slot read: the process was killed by signal 6"),
-            "%s", memories_error_message(error));
+        ck_assert_msg(strstr(memories_error_message(error), "the process of provider fake exited while running the "
+                                                            "callback \"read\": the process was killed by signal 6"),
+                      "%s", memories_error_message(error));
     }
     return NULL;
 }

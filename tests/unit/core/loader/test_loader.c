@@ -178,7 +178,8 @@ static const struct {
     { "without_entry_point", LOAD_NOT_A_PLUGIN,
       "the file has no function provider_broken_LTX_memories_plugin_query or memories_plugin_query" },
     { "null_descriptor", LOAD_NOT_A_PLUGIN, "its function memories_plugin_query returned no descriptor" },
-    { "wrong_magic", LOAD_NOT_A_PLUGIN, "the plugin's descriptor begins with 0x12345678, expected 0x4d454d50" },
+    { "wrong_magic", LOAD_NOT_A_PLUGIN,
+      "the plugin's descriptor begins with the magic number 0x12345678, expected 0x4d454d50" },
     { "other_major", LOAD_OTHER_MAJOR, "the plugin was built for plugin ABI 2.0, expected 1.x" },
     { "too_new", LOAD_NEEDS_NEWER_CORE,
       "the plugin requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
@@ -190,7 +191,7 @@ static const struct {
     { "without_licence", LOAD_TRUNCATED, "the plugin's descriptor has no licence" },
     { "without_ops", LOAD_TRUNCATED, "the plugin's descriptor has no table of operations" },
     { "short_ops", LOAD_TRUNCATED,
-      "the plugin's descriptor says that the operations have 32 bytes, expected at least 120" },
+      "the plugin's descriptor gives the size of its table of operations as 32 bytes, expected at least 120" },
     { "short_table", LOAD_TRUNCATED, "the plugin's table of operations has 24 bytes, expected at least 120" },
     { "without_describe", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: describe" },
     { "without_open", LOAD_MISSING_SLOT, "the plugin lacks operations that every provider must have: open" },
@@ -297,7 +298,7 @@ static void refuse_content(const void *content, size_t bytes, enum load_failure 
 START_TEST(files_that_are_no_objects)
 {
     static const char script[] = "#!/bin/sh\necho this is a shell script, and longer than the header of an object is\n";
-    refuse_content("", 0, LOAD_LINK, "it is not a shared object: it has 0 bytes");
+    refuse_content("", 0, LOAD_LINK, "it is not a shared object: the file has only 0 bytes");
     refuse_content("text\n", 5, LOAD_LINK, "it is not a shared object: it doesn't begin with an ELF header");
     refuse_content(script, sizeof script - 1, LOAD_LINK, "it is not a shared object: it doesn't begin with an ELF header");
     refuse_content("\177ELF", 4, LOAD_LINK, "it is truncated: 4 bytes, expected at least 64");
@@ -630,7 +631,8 @@ START_TEST(the_first_file_decides)
     AUTO_FREE char *path = text_format("%s:%s::%s:%s", missing, empty, first, second);
     ck_assert_str_eq(search("broken", path, LOAD_OK, NULL)->path, good);
     AUTO_FREE char *bad = install_as("wrong_magic", "first/provider-broken.so");
-    search("broken", path, LOAD_NOT_A_PLUGIN, "the plugin's descriptor begins with 0x12345678, expected 0x4d454d50");
+    search("broken", path, LOAD_NOT_A_PLUGIN,
+           "the plugin's descriptor begins with the magic number 0x12345678, expected 0x4d454d50");
 }
 END_TEST
 
@@ -658,7 +660,7 @@ START_TEST(relative_search_paths)
 {
     AUTO_FREE char *good = install("good");
     AUTO_FREE char *path = text_format("%s:plugins", root);
-    static const char message[] = "the plugin search path has a relative directory, expected an absolute one";
+    static const char message[] = "the plugin search path contains a relative directory, expected an absolute path";
     search("broken", path, LOAD_UNTRUSTED_PATH, message);
     search("broken", ".", LOAD_UNTRUSTED_PATH, message);
 }
@@ -722,17 +724,19 @@ START_TEST(the_list)
                  " \"summary\": \"for tests\", \"status\": \"ok\", \"failure\": null, \"error\": null}");
     AUTO_FREE char *duplicate = text_format(
         "{\"kind\": \"provider\", \"name\": \"broken\", \"version\": \"1.2.3\", \"status\": \"failed\","
-        " \"failure\": \"duplicate\", \"error\": \"%s comes first and is used\"}", good);
+        " \"failure\": \"duplicate\", \"error\": \"this plugin file is ignored, because %s comes first and is used\"}",
+        good);
     assert_entry(list, shadowed, duplicate);
-    assert_entry(list, within, "{\"kind\": \"topology\", \"name\": \"within\", \"failure\": \"duplicate\","
-                               " \"error\": \"the built-in plugin comes first and is used\"}");
+    assert_entry(list, within,
+                 "{\"kind\": \"topology\", \"name\": \"within\", \"failure\": \"duplicate\","
+                 " \"error\": \"this plugin file is ignored, because the built-in plugin comes first and is used\"}");
     assert_entry(list, too_new,
                  "{\"kind\": \"provider\", \"name\": \"zero\", \"abi\": \"1.99\", \"status\": \"failed\", \"failure\": "
                  "\"needs-newer-core\", \"error\": \"the plugin requires plugin ABI 1.99 or later, but this version of "
                  "memories has 1.5\", \"hint\": \"upgrade memories, or use an older version of this plugin\"}");
     assert_entry(list, "relative", "{\"kind\": null, \"name\": null, \"failure\": \"untrusted-path\","
-                                   " \"error\": \"the plugin search path has a relative directory, expected an "
-                                   "absolute one\"}");
+                                   " \"error\": \"the plugin search path contains a relative directory, expected an "
+                                   "absolute path\"}");
 }
 END_TEST
 

@@ -258,9 +258,9 @@ START_TEST(broken_rules_run_nothing)
     assert_defect(NULL, "without a complete struct");
     assert_defect(&(struct memories_command){ .size = 8 }, "without a complete struct");
     assert_defect(COMMAND(.words = NULL), "without a program");
-    assert_defect(COMMAND(SCRIPT(":"), .service = "web"), "without a node");
+    assert_defect(COMMAND(SCRIPT(":"), .service = "web"), "without specifying the node");
     plugin.kind = MEMORIES_PLUGIN_PROVIDER;
-    assert_defect(COMMAND(SCRIPT(":"), .node = "one"), "only topologies");
+    assert_defect(COMMAND(SCRIPT(":"), .node = "one"), "only topology plugins");
     for (const char *const *slot = WORDS("describe", "plan", "lower"); *slot; slot++) {
         call.slot = *slot;
         assert_defect(COMMAND(SCRIPT(":")), "must have no side effects");

@@ -439,7 +439,7 @@ START_TEST(one_at_a_time)
     ck_assert_int_eq(store_lease_take(store, ID, LEASE_MS, &second, &error), MEMORIES_BUSY);
     AUTO_FREE char *owner = text_format("%s is being worked on by process %d of ", ID, (int)getpid());
     ck_assert_ptr_nonnull(strstr(memories_error_message(error), owner));
-    ck_assert_ptr_nonnull(strstr(memories_error_message(error), " since 20"));
+    ck_assert_ptr_nonnull(strstr(memories_error_message(error), ", which started its work at 20"));
     ck_assert_int_eq(store_lease_renew(store, lease, LEASE_MS, NULL), 0);
     int64_t fence = lease->fence;
     store_lease_release(store, lease);

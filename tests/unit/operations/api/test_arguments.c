@@ -158,18 +158,19 @@ END_TEST
 START_TEST(options_have_a_size_that_some_version_had)
 {
     struct memories_context_options options = { .state_dir = api_state_dir };
-    REFUSED("struct memories_context_options can't have a size of 0 bytes", memories_context_new(&options, &error));
+    REFUSED("the `size` field of struct memories_context_options has the invalid value 0",
+            memories_context_new(&options, &error));
     struct memories_heal_options heal = { .force_new_cluster = "node1" };
-    REFUSED("struct memories_heal_options can't have a size of 0 bytes",
+    REFUSED("the `size` field of struct memories_heal_options has the invalid value 0",
             memories_heal(context, "one", &heal, 0, &error));
     struct memories_rotate_options rotation = { .flags = MEMORIES_ROTATE_AUTHORITY };
-    REFUSED("struct memories_rotate_options can't have a size of 0 bytes",
+    REFUSED("the `size` field of struct memories_rotate_options has the invalid value 0",
             memories_rotate(context, "one", &rotation, 0, &error));
     struct memories_log_options logs = { .node = "node1" };
-    REFUSED("struct memories_log_options can't have a size of 0 bytes",
+    REFUSED("the `size` field of struct memories_log_options has the invalid value 0",
             memories_log_lines(context, "one", &logs, ignore_line, NULL, &error));
     struct memories_autoscale_options loop = { .flags = MEMORIES_AUTOSCALE_ONCE };
-    REFUSED("struct memories_autoscale_options can't have a size of 0 bytes",
+    REFUSED("the `size` field of struct memories_autoscale_options has the invalid value 0",
             memories_autoscale(context, "one", &loop, &error));
     /* A program that was built for a later version, whose options have a field more. */
     struct {

@@ -191,8 +191,9 @@ START_TEST(doubles_are_refused)
     ck_assert(!json_set(objects, "fake-99", json_copy(json_get(objects, api_instance("node1")))));
     ck_assert_int_eq(json_object_to_file(path, cloud), 0);
     api_lose_store();
-    expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT, "two resources are tagged as node/node1",
-                   "remove the resource that is not in use, or remove its tag");
+    expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT,
+                   "two resources at the provider are both tagged as node/node1",
+                   "delete whichever of the two resources is not in use, or remove that resource's tag");
 }
 END_TEST
 

@@ -17,7 +17,7 @@ static const struct {
     { "a read", "line 1: expected NAME RIGHT" },
     { "a read * " ABC " more", "line 1: expected NAME RIGHT" },
     { "# first\na none *", "line 2: expected the access right" },
-    { "a read a/b", "line 1: expected * or the name of a space" },
+    { "a read a/b", "line 1: expected * (all spaces) or the name of one space" },
     { "a replicate anna", "line 1: the access right \"replicate\" applies to all spaces" },
     { "a read * " ABC "0", "line 1: expected a SHA-256" },
     { "a read *\na write *", "line 2: a token named \"a\" already exists" },

@@ -33,7 +33,7 @@ START_TEST(errors_are_named_with_their_place)
         { "[tru]", "", "a value is expected" },
         { "{'a':1,}", "", "a comma is not allowed" },
         { "# notes\n{}", "", "can't contain comments" },
-        { "{a:1}", "", "a name in double quotes" },
+        { "{a:1}", "", "a field name in double quotes" },
         { "{'a' 1}", "", "a colon" },
         { "{'a':1 'b':2}", "", "a comma or }" },
         { "1 // why", "", "unexpected text follows" },
