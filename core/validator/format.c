@@ -188,7 +188,10 @@ static char *advise_variable(const char *text)
 {
     const char *equals = strchr(text, '=');
     return equals && equals != text
-               ? text_format("write `%.*s: …`, with the value after the colon", (int)(equals - text), text)
+               ? text_format(
+                     "write `%.*s: …`: only the variable's name goes before the colon, and its value goes after "
+                     "the colon",
+                     (int)(equals - text), text)
                : NULL;
 }
 

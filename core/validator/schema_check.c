@@ -349,7 +349,7 @@ unsigned schema_check(const struct schema *schema, json_object *value, const cha
     for (; !unchecked && count < problems->count; count++)
         on_problem(&problems->items[count], user_data);
     if (!unchecked && checker.steps >= SCHEMA_STEPS_MAX) {
-        char message[] = "is too complex to be checked";
+        char message[] = "is too complex to be checked against the schema";
         on_problem(&(struct schema_problem){ .path = checker.path.data, .value = value, .message = message },
                    user_data);
         count++;

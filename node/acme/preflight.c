@@ -80,14 +80,15 @@ static void advise(const struct check *check, const char *name, const struct add
                       needs_alias ? "a" : "an", needs_alias ? "CNAME" : type, wanted);
     else if (is_ipv6(worst->address) && !has_only_ipv6(check)) /* it may be the node's: the settings have one family */
         diagnosis_set(&result->obstacle, CAUSE_AAAA,
-                      "%s has an AAAA record for %s, whose port 80 %s, and the certificate authority prefers IPv6: "
-                      "unless that address belongs to a CDN, %scorrect or delete that record",
+                      "%s has an AAAA record for %s, whose port 80 %s, and the certificate authority prefers IPv6. "
+                      "Unless that address belongs to a CDN, %scorrect or delete the AAAA record",
                       name, worst->address, seen,
                       result->leads_here ? ""
                                          : "stop any other server on that port and open the port in the firewall, or ");
     else if (result->finding == FOUND_WRONG)
         diagnosis_set(&result->obstacle, CAUSE_DNS,
-                      "%s%s points to %s, but should point to %s: change its DNS record, because another server %s",
+                      "%s%s points to %s, but should point to %s: change its DNS record, because at the current "
+                      "address another server %s",
                       name, alias, worst->address, wanted, seen);
     else
         diagnosis_set(

@@ -49,7 +49,8 @@ int control_open(struct control *control, const char *path, struct problem *prob
 static void drop_client(struct control *control, size_t index)
 {
     if (control->clients[index].holds)
-        ingress_log("a client of the control socket no longer asks the gateway to hold back requests");
+        ingress_log("a connection to the control socket was closed, which ends that client's hold on incoming "
+                    "requests");
     close(control->clients[index].fd);
     control->clients[index] = control->clients[--control->client_count];
 }

@@ -54,8 +54,8 @@ static void log_changes(const struct traffic *former, const struct traffic *traf
     for (size_t i = 0; i < traffic->route_count; i++) {
         const struct route_traffic *route = &traffic->routes[i], *was = &former->routes[i];
         if (route->port != was->port || route->targets != was->targets || route->working != was->working)
-            ingress_log("port %u%s%s: %u of %u targets work", route->port, *route->site ? ", " : "", route->site,
-                        route->working, route->targets);
+            ingress_log("port %u%s%s: %u of %u targets (backend servers) work", route->port, *route->site ? ", " : "",
+                        route->site, route->working, route->targets);
     }
 }
 

@@ -178,7 +178,7 @@ void pairs_explain_failure(const struct settings *settings, const char *messages
             FAIL(problem, "HAProxy rejects the certificate of port %u: " PAIR_REQUIREMENTS, files[i].public_port);
     /* Last, because HAProxy 2.4 also names sound certificates, in warnings. */
     if (strstr(messages, FALLBACK_AUTHORITY_FILE))
-        FAIL(problem, "HAProxy rejects fallback_authority: it must contain certificates in PEM format");
+        FAIL(problem, "HAProxy rejects the setting `fallback_authority`: it must contain certificates in PEM format");
 }
 
 static bool run_and_expect(const char *directory, const struct buffer *command, const char *words)

@@ -179,7 +179,7 @@ int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *
     memcpy(proxy->setup.listeners, setup.listeners, sizeof setup.listeners);
     proxy->setup_digest = setup_digest;
     if (names_set(&proxy->names, &proxy->settings, problem))
-        ingress_log("can't update the targets' host names: %s", problem->message);
+        ingress_log("can't update the host names of the targets (backend servers): %s", problem->message);
     return 0;
 }
 

@@ -163,8 +163,10 @@ static int read_primary_check(const struct json_member *member, size_t fallback_
     if (!member->value.length)
         return 0;
     if (!(route->check || route->has_steps) || route->protocol != PROTOCOL_TCP)
-        return problem_invalid(problem, member->name,
-                               "this setting requires a check (`check` or `check_steps`), and `protocol` must be tcp");
+        return problem_invalid(
+            problem, member->name,
+            "this setting requires a route that has a health check (`check` or `check_steps`) and whose "
+            "`protocol` is tcp");
     if (fallback_count || route->sends_proxy_protocol || route->sends_tls)
         return problem_invalid(problem, member->name,
                                "this setting can't be combined with `fallbacks`, `proxy_protocol` or `tls`");
@@ -223,8 +225,10 @@ static int read_destination(struct json_span object, struct settings *settings, 
         read_flag(&members.tls, &route->sends_tls, problem))
         return problem->status;
     if (route->sends_tls && json_member_items(&members.fallbacks) && !settings->fallback_authority)
-        return problem_invalid(problem, members.fallbacks.name,
-                               "with `tls`, a route's `fallbacks` need a fallback_authority in the gateway's settings");
+        return problem_invalid(
+            problem, members.fallbacks.name,
+            "a route that has both `tls` and `fallbacks` requires `fallback_authority` in the gateway's "
+            "settings");
     if (route->verifies_targets && !(route->sends_tls && settings->fallback_authority))
         return problem_invalid(
             problem, members.verify.name,
@@ -296,7 +300,7 @@ static int read_names(const struct json_member *member, struct settings *setting
         const struct ingress_route *other = route_find_by_name(settings, names[i], route->path);
         if (other && !strcmp(other->path, route->path))
             return problem_invalid(problem, member->name,
-                                   "another route already has the host name in item %zu, with the same path", i + 1);
+                                   "item %zu is a host name that another route already uses with the same path", i + 1);
         if (sites_find_name(sites, names[i]))
             continue;
         if (sites->name_count == GATEWAY_NAMES_MAX)

@@ -44,8 +44,9 @@ static char *default_state_dir(memories_error **error)
         error_set(error, MEMORIES_INVALID, "can't locate the state directory: HOME is \"%s\", not an absolute path",
                   home);
         error_hint(error,
-                   "correct HOME, or set MEMORIES_STATE_DIR to a directory that you own; earlier versions stored "
-                   "their records in %s/.local/state/memories, below the directory where they were run",
+                   "correct HOME, or set MEMORIES_STATE_DIR to a directory that you own; with this HOME, "
+                   "earlier versions stored their records in %s/.local/state/memories, relative to the working "
+                   "directory",
                    home);
         return NULL;
     }

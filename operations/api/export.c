@@ -52,7 +52,8 @@ static json_object *find_secrets(memories_context *context, json_object *record,
     }
 
     AUTO_FREE char *warning =
-        text_format("all string values are hidden, because any of them may be a secret: %s", missing->message);
+        text_format("all string values are hidden, because memories can't determine which of them are secrets: %s",
+                    missing->message);
     context_say(context, MEMORIES_EVENT_WARNING, record_id(record), NULL, warning);
 
     AUTO_JSON json_object *texts = json_object_new_array();
@@ -192,8 +193,9 @@ static void refuse(struct filling *filling, const char *id, bool is_gone)
 {
     memories_error *one = NULL;
     error_set(&one, MEMORIES_INVALID,
-              is_gone ? "this is a placeholder for a value of %s, but that deployment is not recorded on this machine"
-                      : "this is a placeholder for a value that %s no longer has",
+              is_gone ? "this placeholder stands for a hidden value of the deployment %s, but that deployment is not "
+                        "recorded on this machine"
+                      : "this placeholder stands for a hidden value that the deployment %s no longer has",
               id);
     error_where(&one, "%s", filling->path.data);
     error_hint(&one, "replace the placeholder with the value, or with secret:NAME, and provide that secret with "

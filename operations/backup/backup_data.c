@@ -72,9 +72,11 @@ static json_object *run_probes(struct session *session, json_object *probes)
     json_each_member(probes, node, script) {
         struct buffer output = { 0 };
         const char *const words[] = { "sh", "-c", json_object_get_string(script), NULL };
-        const struct node_command command = {
-            .node = node, .words = words, .doing = "report on its data", .output = &output, .timeout_ms = PROBE_MS
-        };
+        const struct node_command command = { .node = node,
+                                              .words = words,
+                                              .doing = "report the state of its data",
+                                              .output = &output,
+                                              .timeout_ms = PROBE_MS };
         int failed = node_command_run(session, &command, NULL);
         AUTO_FREE char *text = buffer_take(&output);
         if (!failed && json_set_string(probed, node, text))

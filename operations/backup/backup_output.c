@@ -94,8 +94,8 @@ static int write_bundles(struct backup_output *output, json_object *header, memo
         failed = error_set_errno(error, errno, "can't write %s", name_on_disk(output));
     if (is_damaged)
         backup_output_warn(output,
-                           "the copy in %s of a file that the configuration refers to is damaged, so keep the "
-                           "original files separately",
+                           "the state directory %s has a damaged copy of a file that the configuration refers to, so "
+                           "keep the original files separately",
                            context->state_dir);
     return failed;
 }
@@ -164,7 +164,7 @@ int backup_output_open(struct backup_output *output, struct session *session, co
     bool is_spooled = output->offsite || !output->target.path;
     if (is_spooled)
         output->spool_name =
-            text_format("the backup's temporary copy to the state directory %s", session->context->state_dir);
+            text_format("the backup's temporary copy in the state directory %s", session->context->state_dir);
     output->warnings = json_object_new_array();
     if (!output->warnings || (is_spooled && !output->spool_name))
         return error_no_memory(error);
@@ -260,7 +260,7 @@ static int judge_emptied(struct backup_output *output, memories_error **error)
                                "does not overwrite the existing backup %s",
                                output->session->id, output->file);
     backup_output_warn(output,
-                       "the overwritten file %s was a backup from before the data directory or a path in "
+                       "the overwritten file %s was an older backup, created before the data directory or a path in "
                        "workload.keep was emptied",
                        output->file);
     return 0;
@@ -369,7 +369,8 @@ static json_object *list_kept(const struct backup_output *output)
     int failed =
         json_add(kept, key) || json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
         json_set_string(key, "why",
-                        "this key decrypts the backup's secrets; a backup with a passphrase does not need the key");
+                        "this key file is needed to decrypt the backup's secrets; a backup that is created with a "
+                        "passphrase does not need the key file");
     return failed ? NULL : STEAL(kept);
 }
 

@@ -89,7 +89,7 @@ int backup_room_for_data(struct session *session, memories_error **error)
 
 static int require_for_restore(const memories_context *context, int64_t bytes, const char *url, memories_error **error)
 {
-    AUTO_FREE char *what = text_format("a decrypted copy of %s in addition to the download", url);
+    AUTO_FREE char *what = text_format("both the download and a decrypted copy of %s", url);
     if (!what)
         return error_no_memory(error);
     return backup_room_require(context, what, bytes, "download the backup to another disk, and specify its path",

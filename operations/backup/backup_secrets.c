@@ -105,7 +105,9 @@ static bool may_have(const struct backup_file *file, const char *name)
 static void explain_unreadable(const struct backup_file *file, memories_error **error)
 {
     const char *id = json_get_string(file->header, "deployment_id");
-    error_cause(error, "the secrets are encrypted with the file memories.key of the state directory that held %s",
+    error_cause(error,
+                "the secrets are encrypted with the key file memories.key, from the state directory in which "
+                "%s was recorded",
                 id ? id : "it");
 }
 
@@ -179,18 +181,18 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
         bool is_given = config->secrets && json_object_object_get_ex(config->secrets, name, NULL);
         if (is_given && saved && !json_equal(saved, value))
             warn(context, id,
-                 text_format("the secret %s gets a value that differs from the value that the backup's data was "
-                             "written with",
+                 text_format("the secret %s now gets a different value than it had when the backup's data was written",
                              name));
         else if (!is_given && saved)
             failed |= secret_values_copy(values, secrets, name);
         else if (!is_given && !whole && may_have(&file, name))
             failed |= json_add_string(missing, name);
         else if (!saved && value && !json_get(config->secrets, name))
-            warn(context, id,
-                 text_format("the secret %s gets a new random value, which differs from the value that the backup's "
-                             "data was written with",
-                             name));
+            warn(
+                context, id,
+                text_format("the secret %s gets a new random value, but the backup's data was written while the secret "
+                            "had its previous value",
+                            name));
     }
     if (failed)
         return error_no_memory(error);

@@ -124,7 +124,7 @@ int node_data_sync(struct session *session, memories_error **error)
 static const struct {
     const char *step, *doing;
 } steps[] = {
-    { "look", "be used: it is not a node that memories has set up" },
+    { "look", "be used: memories did not set up this node" },
     { "await", "finish its setup" },
     { "pause", "stop its services" },
     { "start", "start its services" },
@@ -319,8 +319,8 @@ int node_data_fetch(struct session *session, json_object *recipe, json_object *s
 
     if (json_get_bool(recipe, "is_partial", false) && !json_get_array(report, "missing"))
         return error_set(error, MEMORIES_FAILED,
-                         "the node of %s did not report which data is missing from the archive, as a partial restore "
-                         "requires",
+                         "the node of %s did not report which data is missing from the archive; a partial restore "
+                         "requires that report",
                          session->id);
     return json_set_optional_ref(state, RESTORE_REPORT, report) ? error_no_memory(error) : 0;
 }

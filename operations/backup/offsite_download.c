@@ -12,7 +12,10 @@
 /* Whoever can write to the bucket could have put it there, with programs of their own. */
 static void *refuse_plain(const char *url, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "%s is not encrypted, so it was not uploaded by memories", url);
+    error_set(error, MEMORIES_INVALID,
+              "%s is not encrypted, so it was not uploaded by memories, which encrypts every backup that "
+              "it uploads",
+              url);
     error_hint(error, "if you trust this file, download it, and specify its local path");
     return NULL;
 }

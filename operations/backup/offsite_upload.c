@@ -42,7 +42,9 @@ int offsite_check_config(memories_context *context, const struct plugin *topolog
     memories_error *problem = NULL;
     place_close(place_open(context, url, &problem));
     if (!problem && !json_get(backup, "passphrase") && !shared_is_configured(context))
-        refuse_clear("add passphrase: secret:backup, and provide its value with --secret backup=FILE", &problem);
+        refuse_clear("add `passphrase: secret:backup` under `backup` in the configuration, and provide its value "
+                     "with --secret backup=FILE",
+                     &problem);
     if (!problem)
         return 0;
     error_where(&problem, "config.backup.to");

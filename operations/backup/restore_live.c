@@ -235,8 +235,8 @@ static int open_way_back(struct session *session, struct way_back **way, memorie
         if (!session_can_go_on(session, problem))
             return error_move(error, STEAL(problem));
         session_printf(session, MEMORIES_EVENT_WARNING, "stop",
-                       "if this command is interrupted, only this machine can restart the services that "
-                       "are being stopped: %s",
+                       "if this command is interrupted, the node won't restart the stopped services by itself, and "
+                       "only this machine can restart them: %s",
                        memories_error_message(problem));
     }
     return *way ? 0 : watchdog_open(session, WATCHDOG_FINISH, way, error);

@@ -45,16 +45,16 @@ static int check_role(const struct plugin *provider, json_object *config, memori
             "that begins with %s",
             provider->name, prefix);
     if (json_get(archive, "keys"))
-        return error_with_hint(error, MEMORIES_INVALID, "remove the key backup.archive.keys",
+        return error_with_hint(error, MEMORIES_INVALID, "remove the key backup.archive.keys from the configuration",
                                "the archive has both a role and access keys, but can use only one kind of credentials");
 
     const char *key = services_role_key(provider->description);
     if (json_get(config, key))
         return error_with_hint(
             error, MEMORIES_INVALID,
-            "remove that key from the configuration, or give the archive access keys instead of a role",
-            "the key %s opens the metadata service of the cloud to the application, which could then use "
-            "the archive's role to delete the archive",
+            "remove that key from the configuration, or use access keys for the archive instead of a role",
+            "the key %s lets the application reach the cloud's metadata service, so the application "
+            "could use the archive's role to delete the archive",
             key);
     return check_role_form(provider, key, json_get(archive, "role"), error);
 }

@@ -57,10 +57,11 @@ int baseline_plan(const struct schema *schema, const struct call_environment *en
         return error_move(error, STEAL(problem));
 
     if (!preserve_has_same_nodes(record_spec(blueprint->preserved), blueprint->baseline))
-        return preserve_refuse(blueprint,
-                               "for the stored configuration, this version of memories plans different nodes than the "
-                               "deployment currently has",
-                               error);
+        return preserve_refuse(
+            blueprint,
+            "from the stored configuration, this version of memories would create a different set of "
+            "nodes than the deployment currently has",
+            error);
     return 0;
 }
 

@@ -47,7 +47,8 @@ static int refuse_secret(const char *name, const char *where, const char *fault,
     error_hint(error, "provide its value with --secret %s=FILE%s", name,
                strcmp(where, ARCHIVE_KEYS_WHERE)
                    ? ""
-                   : ", or, on a cloud, use no access keys and give the nodes a role with backup.archive.role");
+                   : ", or, on a cloud provider, remove the access keys and give the nodes a role with "
+                     "backup.archive.role");
     return MEMORIES_INVALID;
 }
 
@@ -164,16 +165,17 @@ static int warn_of_minutes(json_object *archive, json_object *notes, memories_er
     if (!text_equals(unit, "m"))
         return 0;
 
-    AUTO_FREE char *text = text_format("%ldm means %ld minute%s, after which the archive deletes its history; for "
-                                       "months, write %ldmo",
-                                       count, count, count == 1 ? "" : "s", count);
+    AUTO_FREE char *text =
+        text_format("%ldm means %ld minute%s, so the archive deletes any history that is older than that; if you "
+                    "mean months, write %ldmo",
+                    count, count, count == 1 ? "" : "s", count);
     return notes_warn(notes, "config.backup.archive.keep", text) ? error_no_memory(error) : 0;
 }
 
 static int check_archive(const struct plugin *topology, const struct plugin *provider, json_object *archive,
                          struct blueprint *blueprint, memories_error **error)
 {
-    static const char instead[] = "schedule backups by the agent instead, with backup.every and backup.to";
+    static const char instead[] = "instead, let the agent create scheduled backups: set backup.every and backup.to";
     json_object *secrets = blueprint->secrets;
     if (!archive)
         return 0;
@@ -219,8 +221,8 @@ static int note_copy_without_file(json_object *copy, struct blueprint *blueprint
         if (names_file(json_string_at(copy, i)))
             return 0;
     int failed = notes_add(blueprint->notes, "config.backup.copy",
-                           "no argument contains %f, so the command does not receive the name of the file to copy; a "
-                           "backup counts as copied whenever the command exits with 0");
+                           "no argument contains %f, so the copy command does not receive the backup file's name; the "
+                           "backup still counts as copied whenever the command exits with 0");
     return failed ? error_no_memory(error) : 0;
 }
 

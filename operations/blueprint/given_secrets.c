@@ -70,9 +70,9 @@ int given_secrets_warn(struct blueprint *blueprint, json_object *given)
         const char *name = secret_name(json_get_string(entry, "text"));
         if (!name || json_get(blueprint->secrets, name) || json_get(given, name))
             continue;
-        AUTO_FREE char *text =
-            text_format("the secret %s has no value%s; provide it with --secret %s=FILE", name,
-                        json_get_bool(entry, "is_certificate", false) ? "" : ", so the model gets a random key", name);
+        AUTO_FREE char *text = text_format(
+            "the secret %s has no value%s; provide it with --secret %s=FILE", name,
+            json_get_bool(entry, "is_certificate", false) ? "" : ", so a random key is generated for the model", name);
         failed = notes_warn(blueprint->notes, json_get_string(entry, "where"), text);
     }
     return failed;

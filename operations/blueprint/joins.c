@@ -61,9 +61,9 @@ int joins_check(const struct plugin *provider, const memories_config *config, me
     error_set(error, MEMORIES_INVALID, "the provider %s can't connect the networks of different deployments",
               provider->name);
     error_where(error, "config.network.join");
-    error_hint(error, "remove network.join, allow this deployment in the other deployment's "
-                      "network.security.rules, and connect to the addresses that `memories env` prints for the "
-                      "other deployment");
+    error_hint(error, "remove network.join; instead, add a rule to the other deployment's network.security.rules "
+                      "that admits this deployment, and connect to the addresses that `memories env` prints for "
+                      "the other deployment");
     config_locate(config, error ? *error : NULL);
     return MEMORIES_INVALID;
 }

@@ -138,9 +138,8 @@ void late_addresses_explain(const char *provider, json_object *spec, json_object
                 "provider %s learns a node's address only after creating the node, but the node's setup "
                 "needs that address beforehand",
                 provider);
-    error_hint(
-        error,
-        "use another provider, or ask the author of %s to name an `address_resource` (docs/sdk/documents.md) or to "
-        "write a machine driver (docs/sdk/drivers.md)",
-        provider);
+    error_hint(error,
+               "use another provider, or ask the author of %s to declare an `address_resource` in the "
+               "plugin (docs/sdk/documents.md) or to write a machine driver (docs/sdk/drivers.md)",
+               provider);
 }

@@ -198,8 +198,8 @@ static int lower_any_revision(const struct plugin *provider, void *instance, con
         blueprint_make_resources(provider, instance, environment, blueprint, NULL, &ignored))
         return error_move(error, STEAL(problem));
     return notes_warn(blueprint->notes, NULL,
-                      "the nodes' setup instructions, which an earlier version wrote, now exceed the provider's "
-                      "size limit, so the nodes get the current setup in a rolling restart")
+                      "the nodes' setup instructions from an earlier version of memories now exceed the provider's "
+                      "size limit, so a rolling restart gives the nodes this version's instructions")
                ? error_no_memory(error)
                : 0;
 }

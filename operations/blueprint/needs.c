@@ -15,7 +15,7 @@ static const struct feature {
     { "update", "change a node without replacing it" },
     { "logs", "read the nodes' logs" },
     { "metrics", "measure the nodes' load" },
-    { "changes_bootstraps", "run changed commands on an existing node" },
+    { "changes_bootstraps", "apply changed setup commands to an existing node" },
     { "restarts_services", "restart a single service" },
     { "service_units", "guarantee that nodes have systemd" },
     { "local_data", "keep the nodes' data on this machine" },
@@ -55,7 +55,7 @@ static int require(const struct plugin *provider, const struct blueprint *bluepr
             error, MEMORIES_INVALID,
             "the feature's name is misspelled in the plugin, or the feature requires a later version of "
             "memories",
-            "topology %s needs `%s`, which is not a feature of providers", blueprint->topology->name, name);
+            "topology %s needs `%s`, which is not a known provider feature", blueprint->topology->name, name);
     if (has_feature(provider, name))
         return 0;
     const char *path = blueprint->context ? blueprint->context->plugin_path : NULL;

@@ -218,8 +218,8 @@ static int note_underived(struct blueprint *blueprint, json_object *underived)
         return MEMORIES_NO_MEMORY;
 
     AUTO_FREE char *text =
-        text_format("the installed topology %s %s sets up %s; the other nodes keep their current setup until the "
-                    "next update",
+        text_format("the installed topology %s %s sets up only the new nodes (%s); the other nodes keep their "
+                    "current setup until the next update",
                     blueprint->topology->name, blueprint->topology->version, names);
     return notes_add(blueprint->notes, NULL, text);
 }
@@ -240,8 +240,8 @@ int preserve_spec(struct blueprint *blueprint, json_object *baseline, memories_e
         return error_no_memory(error);
     if (json_count(conflicts)) {
         AUTO_FREE char *cause =
-            text_format("%s must change, but the installed version would set it up differently than the version that "
-                        "deployed it",
+            text_format("%s must change, but the installed version of the topology would set it up differently than "
+                        "the version that deployed it",
                         json_string_at(conflicts, 0));
         return preserve_refuse(blueprint, cause, error);
     }

@@ -223,7 +223,7 @@ int secret_values_check(json_object *spec, json_object *values, memories_error *
         if (!secret_is_name(name) || value_at(&file, name) || !is_used(&top, spec, name, true))
             continue;
         return error_with_hint(error, MEMORIES_INVALID, "convert the file with: iconv -f UTF-16 -t UTF-8",
-                               "the secret %s is UTF-16, which can't be the content of a file", name);
+                               "the secret %s is UTF-16, so it can't be used as the content of a file", name);
     }
     return 0;
 }

@@ -42,9 +42,10 @@ static int check_text(struct blueprint *blueprint, const char *text, const char 
         if (takes_secrets && json_get(blueprint->secrets, insert.name))
             continue;
         error_set(error, MEMORIES_INVALID, "%s",
-                  *insert.name ? "a secret can only be embedded in text in an environment variable or in a file's "
-                                 "content"
-                               : "expected %{secret:NAME} or %{secret:NAME:url}");
+                  *insert.name
+                      ? "a secret can be embedded in longer text only in the value of an environment variable or in "
+                        "a file's content"
+                      : "expected %{secret:NAME} or %{secret:NAME:url}");
         error_where(error, "%s", path);
         error_hint(error, *insert.name ? "pass the secret in an environment variable: every user of a node can read "
                                          "command-line arguments"
@@ -59,8 +60,8 @@ static int check_text(struct blueprint *blueprint, const char *text, const char 
     const char *key = text_after(path, "config.workload.");
     if (key && !text_begins_with(key, "backup.") && !text_begins_with(key, "health.") && has_placeholder_in_word(text))
         failed |= notes_warn(blueprint->notes, path,
-                             "%a, %c, %d, %l, %n, %p and %r expand to an address, a path or a name, even in the "
-                             "middle of a word, as in this value; write %% for a literal percent sign");
+                             "this value has a placeholder inside a word: %a, %c, %d, %l, %n, %p and %r expand to an "
+                             "address, a path or a name even there; write %% for a literal percent sign");
     return failed ? error_no_memory(error) : 0;
 }
 

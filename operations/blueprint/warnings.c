@@ -90,8 +90,8 @@ static int note_exposed_root(struct blueprint *blueprint)
     if (!workload_sets_loader(workload))
         return 0;
     return notes_warn(blueprint->notes, "config.workload",
-                      "`exec --service` starts root's shell with the workload's LD_ variables, so these variables "
-                      "must not point to files that a service can write; setting defaults: \"1.2\" prevents that "
+                      "`exec --service` starts root's shell with the workload's LD_ variables, so make sure that "
+                      "they don't point to files that a service can write, or set defaults: \"1.2\" to remove that "
                       "risk");
 }
 
@@ -104,8 +104,8 @@ static int note_spare_hosts(struct blueprint *blueprint)
         return 0;
 
     return notes_add(blueprint->notes, "config.hosts",
-                     "the workload runs on one host, and the other hosts are only spares for `heal`; to run the "
-                     "workload on all hosts, deploy it with topology: swarmed");
+                     "the workload runs on one host, and the other hosts are only spares that `memories heal` can "
+                     "move it to; to run the workload on all hosts, deploy it with topology: swarmed");
 }
 
 int warnings_of_spec(const struct plugin *provider, struct blueprint *blueprint)
@@ -141,8 +141,9 @@ int warnings_of_choices(struct blueprint *blueprint)
         return MEMORIES_NO_MEMORY;
     json_each_member(kept, key, value) {
         AUTO_FREE char *text =
-            text_format("%s is no longer set in the configuration: the nodes keep %s until you set another value", key,
-                        json_object_get_string(value));
+            text_format("%s is no longer set in the configuration: the nodes keep the current value, %s, until you "
+                        "set another value",
+                        key, json_object_get_string(value));
         if (notes_add(blueprint->notes, NULL, text))
             return MEMORIES_NO_MEMORY;
     }

@@ -85,7 +85,10 @@ static char *describe_machine(const struct knowledge *known, json_object *node)
 static char *offer_types(const struct knowledge *known, const char *remedy, const char *architecture)
 {
     if (remedy && known->rules && !known->own)
-        return text_format("%s, or choose a machine type or hardware.cpu.architecture with %s", remedy, architecture);
+        return text_format(
+            "%s, or choose a machine type or a value of hardware.cpu.architecture that gives the node %s "
+            "CPUs",
+            remedy, architecture);
     return remedy ? strdup(remedy) : NULL;
 }
 

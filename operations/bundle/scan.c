@@ -259,7 +259,8 @@ int scan_tree(const struct tree *tree, struct manifest *manifest, memories_error
         return error_set(error, MEMORIES_INVALID, "%s is %s, not a file%s", tree->path, kind_of(info.st_mode),
                          tree->may_be_directory ? " or a directory" : "");
     if (is_state_dir(&scan, &info))
-        return error_with_hint(error, MEMORIES_INVALID, "keep the application and the state in different directories",
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "keep the application's files and memories' state in different directories",
                                "%s is the state directory, which contains the keys of all deployments", tree->path);
     return add_directory(&scan);
 }

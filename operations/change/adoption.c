@@ -135,5 +135,6 @@ void adoption_undo(struct session *session, json_object *adoption)
     session_mark_stale(session);
     if (store_resource_adopt(session->store, session->id, session->lease->fence, json_get(adoption, "former"), NULL))
         session_printf(session, MEMORIES_EVENT_WARNING, "adopt",
-                       "the disk remains adopted as the node's data disk, so the next update attaches it to the node");
+                       "the adopted disk is still recorded as the node's data disk, so the next update attaches it "
+                       "to the node");
 }

@@ -222,7 +222,8 @@ static int ask_dns(struct judge *judge, json_object *entry, const char *address)
 
 static int refuse(const struct judge *judge, const char *address, json_object *entry, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "this change replaces %s, and so releases the address %s, to which %s %s",
+    error_set(error, MEMORIES_CONFLICT,
+              "this change replaces %s, and so releases the address %s, to which the domain name %s %s",
               json_get_string(entry, "key"), address, json_string_at(json_get(entry, "names"), 0),
               json_get_bool(entry, "unknown", false) ? "may point (the DNS lookup failed)" : "points");
     error_hint(error,

@@ -85,8 +85,8 @@ static int hold_up(struct session *used, const char *user, const char *why, bool
               user);
     error_cause(error, "%s", why);
     error_hint(error,
-               "fix the cause, and run again: memories rotate %s --passwords; to continue without the "
-               "deployment that lacks its new password, add --cut-off",
+               "fix the cause, and run again: memories rotate %s --passwords; to finish anyway, add "
+               "--cut-off, which locks out the client deployment until it is updated",
                used->id);
     return MEMORIES_CONFLICT;
 }
@@ -188,7 +188,7 @@ static int require_support(struct session *used, memories_error **error)
         if (!json_has_string(tokens, name) || (spare && !json_has(tokens, spare)))
             return error_set(error, MEMORIES_INTERNAL,
                              "topology %s returned an invalid deployment specification: `rotation` lists the token "
-                             "\"%s\", but that token or its spare token is missing from `tokens`",
+                             "\"%s\", but `tokens` lacks that token or the spare token that `rotation` pairs with it",
                              used->topology->name, name);
     if (rotates_tokens(used->record) && !certificates_are_changeable(used->provider, record_resources(used->record)))
         return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't replace the secrets of existing nodes",

@@ -62,17 +62,17 @@ int recovered_passwords_supersede(struct session *session, json_object *state, m
     int64_t generation = may_be_outdated(session->record) ? find_generation(session) : 0;
     if (generation == UNKNOWN)
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                       "%s was recovered and its nodes do not respond, so the restore sets the deployment's "
-                       "original passwords; if the passwords were ever rotated, run afterwards: memories rotate %s "
-                       "--passwords",
+                       "%s was recovered with `memories recover` and its nodes do not respond, so the restore sets "
+                       "the deployment's original passwords; if the passwords were ever rotated, run afterwards: "
+                       "memories rotate %s --passwords",
                        session->id, session->id);
     if (generation <= 0)
         return 0;
 
     session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                   "the rotated passwords of %s were lost with its record, so the restore sets new passwords; if the "
-                   "restore succeeds, update the deployments that use this deployment, and read `memories env %s` "
-                   "again",
+                   "the rotated passwords of %s were lost together with its record in the state directory, so "
+                   "the restore sets new passwords; afterwards, update the deployments that use this "
+                   "deployment, and get the new passwords from `memories env %s`",
                    session->id, session->id);
     return json_set_int(state, RESTORE_PASSWORDS, generation + 1) ? error_no_memory(error) : 0;
 }

@@ -73,9 +73,11 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
     if (failed || is_allowed)
         return failed;
     /* A node that is given up may only be out of reach for a while, so none of its data go without consent. */
-    const char *rescue = update->forgets && !update->force_new_cluster
-                             ? "if the node may come back, wait for it; otherwise make sure that you have a backup"
-                             : NULL;
+    const char *rescue =
+        update->forgets && !update->force_new_cluster
+            ? "if the node may become reachable again, wait for it; otherwise make sure that you have a "
+              "backup"
+            : NULL;
     failed = copies_require_consent(redesign->losses, rescue, error);
     return failed ? failed : copies_require_consent(update->losses, rescue, error);
 }

@@ -110,7 +110,7 @@ static int refuse_left(const struct session *session, const char *node, bool is_
                        memories_error **error)
 {
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s %s", node, session->id,
-              is_disk ? "has no machine, and its data disk" : "is not recorded, and its machine",
+              is_disk ? "has no machine, and its data disk" : "is not recorded as a node, and its machine",
               is_given_up ? "has yet to be deleted" : "would be deleted without being inspected");
     error_hint(error, "first finish the interrupted operation: memories resume %s%s", session->id,
                is_given_up ? "" : "; or add --allow-data-loss");

@@ -131,9 +131,9 @@ static int keep_whole_archive(struct session *session, json_object *release, jso
                 "backup.archive and its secrets are not rolled back; change them with an update");
     if (previous && present && care_archive_keep_s(previous) > care_archive_keep_s(present))
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                       "backup.archive.keep stays %s, so the archive still deletes all older restore points. To "
-                       "restore the earlier release's longer retention, run: memories update %s --set "
-                       "backup.archive.keep=%s",
+                       "backup.archive.keep stays %s, so the archive still deletes all restore points that are "
+                       "older than that. To restore the earlier release's longer retention, run: memories update %s "
+                       "--set backup.archive.keep=%s",
                        care_archive_keep(present), session->id, care_archive_keep(previous));
     return copy_archive(release, last);
 }
@@ -166,8 +166,8 @@ static int keep_access_and_past(struct session *session, json_object *release, j
     json_object *present = care_archive_key(record_config(last));
     if (!previous || !present) {
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                       "this rollback turns backup.archive %s; if the configuration had defaults: \"1.2\", a "
-                       "rollback would not change backup.archive",
+                       "this rollback turns backup.archive %s; with defaults: \"1.2\" in the configuration, "
+                       "rollbacks leave backup.archive unchanged",
                        previous ? "on" : "off");
         return 0;
     }
@@ -189,9 +189,9 @@ static void omit_services_role(struct session *session, json_object *config)
 
     json_object_object_del(config, key);
     session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                   "%s is not rolled back, because that would give the services access to backup.archive.role. If "
-                   "the services need this key, set it in an update that gives the archive access keys instead of a "
-                   "role",
+                   "%s is not rolled back, because its earlier value would let the services use the archive's "
+                   "role (backup.archive.role). If the services need this key, set it in an update that also "
+                   "replaces the archive's role with access keys",
                    key);
 }
 

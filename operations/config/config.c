@@ -347,8 +347,8 @@ memories_config *config_copy_to_deploy(const memories_config *config, memories_e
 {
     if (config && config->assignments) {
         error_set(error, MEMORIES_INVALID,
-                  "changes to a stored configuration can't be used to create a new deployment; a complete "
-                  "configuration is required");
+                  "this configuration contains only changes to a stored configuration; a new deployment "
+                  "requires a complete configuration");
         return NULL;
     }
     AUTO_CONFIG memories_config *copy = config_copy(config, error);

@@ -26,6 +26,6 @@ void config_explain_foreign(json_object *root, const char *file, memories_error 
     *error = NULL;
     error_set(error, MEMORIES_INVALID, "this is a Compose file, not a memories configuration");
     error_where(error, "%s", file);
-    error_hint(error, "memories import generates a configuration from it, and lists the settings that it can't "
-                      "convert; for one server: memories import FILE --topology standalone");
+    error_hint(error, "`memories import` generates a configuration from the Compose file, and lists the settings "
+                      "that it can't convert; for one server, run: memories import FILE --topology standalone");
 }

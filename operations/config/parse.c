@@ -245,8 +245,8 @@ static int check_key(struct reader *reader, const yaml_event_t *event, json_obje
     const char *key = (const char *)event->data.scalar.value;
     if (is_merge_key(event) && !reader->is_foreign)
         return fail(reader, event->start_mark,
-                    "write the keys out instead of merging them with <<; &anchors and *aliases of "
-                    "whole values work",
+                    "write each key explicitly instead of merging keys with <<; you can still use &anchors and "
+                    "*aliases for whole values",
                     "merge keys (<<) are not part of YAML 1.2");
     json_object *earlier;
     if (!json_object_object_get_ex(object, key, &earlier))

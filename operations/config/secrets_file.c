@@ -119,7 +119,7 @@ static void judge_dollars(struct reader *reader, const char *text)
     for (const char *at = text; (at = strchr(at, '$')); at++)
         if (at[1] == '(')
             refuse_entry(reader, "contains $(, but commands in the file are not run",
-                         "write the command's output into the file; or, " QUOTE_IT);
+                         "replace the command in the file with the command's output; or, " QUOTE_IT);
         else if (at[1] == '{' && !is_common_notation(at + 2))
             refuse_entry(reader, UNKNOWN_NOTATION, QUOTE_IT);
         else if (isalpha((unsigned char)at[1]) || at[1] == '_' || at[1] == '$')
@@ -224,7 +224,7 @@ static int add_entry(struct reader *reader, const char *name, const struct doten
 
     json_object *earlier = json_get(reader->entries, name);
     if (earlier && !json_says(earlier, "value", value))
-        warn_of_entry(reader, "replaces a different value on an earlier line");
+        warn_of_entry(reader, "overrides a different value that an earlier line gives to the same name");
     if (!utf8_is_valid(value, strlen(value)))
         refuse_entry(reader, "refers to a variable that is not UTF-8 text", "encode binary data as base64");
 

@@ -530,7 +530,7 @@ cases:
           '': x
     expect:
       - 'x.yaml:6: config.workload.environment["A=B"]: "A=B" is not the name of an environment variable'
-      - '  write `A: …`, with the value after the colon'
+      - '  write `A: …`: only the variable''s name goes before the colon, and its value goes after the colon'
       - 'x.yaml:7: config.workload.environment["X Y"]: "X Y" is not the name of an environment variable'
       - '  a variable''s name must not be empty, and must not contain spaces, = or control characters'
       - 'x.yaml:8: config.workload.environment[""]: "" is not the name of an environment variable'

@@ -286,7 +286,7 @@ cases:
         c: 2
     expect:
       - 'file:3:3: merge keys (<<) are not part of YAML 1.2'
-      - '  write the keys out instead of merging them with <<; &anchors and *aliases of whole values work'
+      - '  write each key explicitly instead of merging keys with <<; you can still use &anchors and *aliases for whole values'
   - name: 'a merge key in quotes is a key'
     text: "\"<<\": 1\n"
     expect:

@@ -26,7 +26,7 @@ equal "$(memories list --json)" '[]'
 expect 0 memories validate one.yaml --provider local
 compile topology-pair "$(needs summary entre)"
 expect 3 memories validate one.yaml
-contains "$err" "\`entre\`, which is not a feature"
+contains "$err" "\`entre\`, which is not a known provider feature"
 
 echo "a topology that does not tell fails at its first wait"
 login='const struct memories_command run = { sizeof run, .node = "primary", .words = (const char *[]){ "true", 0 } }, *runs[] = { \&run };'

@@ -176,8 +176,8 @@ static void warn_of_untried(struct session *session, struct backup_output *outpu
 
     backup_output_warn(output,
                        "the backup contains a configuration that has never run successfully. Keep the previous "
-                       "configuration and its files for `memories deploy FILE --from BACKUP`, or back up again after "
-                       "`memories rollback %s`",
+                       "configuration and its files, so that you can restore with `memories deploy FILE --from "
+                       "BACKUP`; or back up again after `memories rollback %s`",
                        session->id);
 }
 

@@ -24,7 +24,9 @@ static int settle_config(const struct session *source, memories_config *config, 
             error, MEMORIES_INVALID,
             "remove `name` from the configuration: the new deployment takes over the name of the old "
             "deployment",
-            "the configuration has the name %s, which is not the name of %s", config->name, source->id);
+            "the configuration has the name %s, which differs from the name of the deployment to "
+            "migrate, %s",
+            config->name, source->id);
 
     return FIRST_FAILURE(config_settle_pair(config, error),
                          environment_require_same(config, record_config(source->record), source->id,
@@ -38,8 +40,8 @@ static int refuse_losses(const struct session *source, json_object *losses, memo
     error_set(error, MEMORIES_CONFLICT,
               "not all data of %s can be transferred to the new deployment; nothing was changed", source->id);
     error_cause(error, "%s", list ? list : "");
-    error_hint(error, "change the configuration, or add --allow-data-loss; the old deployment keeps its data, except "
-                      "what a container has written outside of its volumes");
+    error_hint(error, "change the configuration, or add --allow-data-loss to migrate without that data; the old "
+                      "deployment keeps its data, except files that a container wrote outside its volumes");
     return MEMORIES_CONFLICT;
 }
 
@@ -78,7 +80,8 @@ static char *carry_out(struct session *source, struct session *target, const mem
     json_each_string(losses, loss)
         session_printf(source, MEMORIES_EVENT_WARNING, "loss", "not transferred: %s", loss);
     session_printf(source, MEMORIES_EVENT_WARNING, "migrate",
-                   "writes will pause for about %d s (on slow hosts or networks, about %d s), and the address %s",
+                   "during the migration, writes will pause for about %d s (on slow hosts or networks, about %d "
+                   "s), and the address %s",
                    (int)json_get_int(forecast, "expected_pause_s", 0), (int)json_get_int(forecast, "slow_pause_s", 0),
                    json_get_bool(forecast, "keeps_address", false) ? "stays" : "will change");
     AUTO_JSON json_object *serving = migration_begin(source, target, record, forecast, error);

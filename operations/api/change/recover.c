@@ -444,9 +444,9 @@ static void report_assumed_defaults(const struct recovery *recovery)
     if (!version_changes_matter(session, &recovery->blueprint, DEFAULTS_1_0, defaults_parse(DEFAULTS_NEWEST)))
         return;
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                   "defaults: \"%s\" is assumed; if the deployment used other defaults, such as \"1.0\" from "
-                   "memories 1.0.0, set `defaults` in the configuration file, and before any other change run: "
-                   "memories update %s FILE",
+                   "defaults: \"%s\" is assumed for this deployment. If it used another version of the default "
+                   "settings, such as \"1.0\" from memories 1.0.0, set `defaults` in the configuration file, "
+                   "and before any other change run: memories update %s FILE",
                    defaults_text(DEFAULTS_IMPLICIT), session->id);
 }
 
@@ -456,7 +456,7 @@ static void warn_of_previous_secrets(struct session *session)
         session_say(session, MEMORIES_EVENT_WARNING, "note",
                     "previous values of secrets can't be recovered, so older log lines may show them unmasked. "
                     "Files that contain such a value may also be uploaded to the nodes, unless this state "
-                    "directory still has the value's fingerprint and the fingerprint key");
+                    "directory can still recognize the value by its stored fingerprint");
 }
 
 /* ---- The record ---- */

@@ -42,8 +42,9 @@ static int refuse_lost(struct session *session, memories_error **error)
             continue;
         error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, resource_state_name(resource));
         error_hint(error,
-                   "deploy the backup as a new deployment: memories deploy --from FILE --name NEW; or, unless a "
-                   "cluster has lost its majority, replace the node first with: memories heal %s --node %s",
+                   "deploy the backup as a new deployment: memories deploy --from FILE --name NEW; or replace "
+                   "the node first (not possible in a cluster that has lost its majority): memories heal %s "
+                   "--node %s",
                    session->id, node);
         return MEMORIES_CONFLICT;
     }
@@ -71,8 +72,8 @@ static int refuse_moved(const struct session *session, json_object *then, memori
     return error_with_hint(error, MEMORIES_CONFLICT,
                            "restore that point in time as a new deployment: memories deploy --from ADDRESS --at TIME "
                            "--name NEW",
-                           "since that point in time, %s has switched between its own database (`workload.database`) "
-                           "and another deployment's database (`uses`)",
+                           "after the time that you want to restore, %s switched between its own database "
+                           "(`workload.database`) and another deployment's database (`uses`)",
                            session->id);
 }
 
@@ -100,7 +101,7 @@ static int put_on_record_with_release(struct session *session, json_object *stat
     };
     session_set_reason(session, FOR_UPDATE);
     session_say(session, MEMORIES_EVENT_PHASE, "restore",
-                "rolling back to the release that was running at that point in time");
+                "rolling back to the release that was running at the point in time that is being restored");
     int failed = FIRST_FAILURE(packing_replace_paths(session->context, &config, session->topology->name,
                                                      session->provider->name, session->record, error),
                                session_use_config(session, wanted, error), redesign_record(session, &update, 0, error));
@@ -161,7 +162,7 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
     if (!failed && pending_is_restoring(session->record, "wanted"))
         return give_again(session, source, flags, error);
     if (!failed)
-        failed = FIRST_FAILURE(protection_refuse(session, "a restore that overwrites its data", error),
+        failed = FIRST_FAILURE(protection_refuse(session, "a restore that overwrites the deployment's data", error),
                                refuse_lost(session, error));
     AUTO_JSON json_object *whole = failed ? NULL : backup_secrets_read(session->context, &file);
     bool has_release = restore_changes_release(session, whole);

@@ -41,7 +41,7 @@ static int require_authority(struct session *session, memories_error **error)
     if (secrets_have_authority(session->secrets))
         return 0;
     bool has_certificate = secrets_get(session->secrets, "secret:ca/certificate", NULL, NULL);
-    const char *place = directory ? directory : "the directory of its secrets";
+    const char *place = directory ? directory : "the deployment's secrets directory";
     error_set(error, MEMORIES_UNSUPPORTED, "the %s of the certificate authority of %s is not on this machine",
               has_certificate ? "key" : "certificate", session->id);
     error_hint(error,
@@ -96,8 +96,8 @@ static int refuse_others(struct session *session, memories_error **error)
     /* Without any certificates no node can be released. */
     bool can_go = !session_refuse_lost_secrets(session, NULL);
     error_hint(error,
-               "recover the deployment again, with a FILE that lists all %zu nodes and MEMORIES_STATE_DIR set to an "
-               "empty directory%s%s",
+               "run `memories recover` again, with MEMORIES_STATE_DIR set to an empty directory and a "
+               "configuration file that lists all %zu nodes%s%s",
                named + more, can_go ? "; or remove the unlisted nodes first: memories start " : "",
                can_go ? session->id : "");
     return MEMORIES_CONFLICT;
@@ -122,8 +122,8 @@ static void say_at_once(struct session *session)
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
                    "the key of the certificate authority is lost: all nodes get certificates from a new certificate "
                    "authority %s%s",
-                   runs ? "at the same time, and the cluster pauses until they have them"
-                        : "when you start them: memories start ",
+                   runs ? "at the same time, and the cluster pauses until all nodes have their new certificates"
+                        : "when you start the nodes: memories start ",
                    runs ? "" : session->id);
 }
 

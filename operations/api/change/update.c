@@ -119,7 +119,7 @@ static int check_protection(const struct session *session, const memories_config
     bool is_asked = json_get(wanted, PROTECT_KEY) && changes_only_protection(session, config, wanted);
     if (is_asked || protection_is_in(session, wanted))
         return 0;
-    return protection_refuse(session, "an update to a configuration without the key `protect`", error);
+    return protection_refuse(session, "an update whose new configuration omits the key `protect`", error);
 }
 
 static int find_drift(struct session *session, json_object **drift, memories_error **error)

@@ -199,7 +199,9 @@ static int refuse_moved(const struct listening *listening, memories_error **erro
         return records ? 0 : MEMORIES_FAILED;
     return error_with_hint(error, MEMORIES_NOT_FOUND,
                            "run the command again on a machine that now has the deployment's records",
-                           "%s has moved into or out of the shared state", listening->id);
+                           "%s has moved into or out of the shared state, so its records are no longer where this "
+                           "command was reading them",
+                           listening->id);
 }
 
 int memories_events(memories_context *context, const char *id, uint32_t last, int follow, memories_audit_fn *on_entry,

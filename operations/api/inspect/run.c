@@ -206,11 +206,10 @@ static int run(memories_context *context, const char *id, const struct memories_
         return MEMORIES_INVALID;
     bool shares_input = options.flags & MEMORIES_EXEC_INPUT;
     if (options.flags & MEMORIES_EXEC_TERMINAL)
-        return error_with_hint(
-            error, MEMORIES_INVALID,
-            "ask the library for the program's command line instead, and run that command line in your "
-            "terminal",
-            "MEMORIES_EXEC_TERMINAL: the library can't run a program in a terminal");
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "get the program's command line from the library instead, for example with "
+                               "memories_exec_command(), and run that command line in your terminal",
+                               "MEMORIES_EXEC_TERMINAL: the library can't run a program in a terminal");
     if (streams.input && (job || shares_input))
         return error_set(error, MEMORIES_INVALID, "`input` can't be given %s",
                          job ? "to a job" : "with MEMORIES_EXEC_INPUT");

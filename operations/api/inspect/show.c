@@ -283,7 +283,8 @@ char *memories_secret(memories_context *context, const char *id, const char *nam
         error_no_memory(error);
     if (record && !value) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no secret \"%s\"", record_id(record), name);
-        error_hint(error, "give the name that the configuration uses after `secret:`, as in secret:%s", name);
+        error_hint(error, "give the secret's name as it appears after `secret:` in the configuration, as in secret:%s",
+                   name);
     }
     return copy;
 }

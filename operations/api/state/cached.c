@@ -102,7 +102,7 @@ static int refuse_last_copy(const char *of, const char *address, const memories_
     error_cause(error, "%s", reason ? reason : "out of memory");
     error_hint(error, "upload the copy with `memories state push --from-cache`, or keep it on this machine with "
                       "`memories state pull ID --from-cache`; docs/operating/team/cache.md explains how to leave "
-                      "without the bucket");
+                      "the shared state when its bucket is unavailable");
     return MEMORIES_CONFLICT;
 }
 
@@ -189,8 +189,8 @@ static int require_no_later_entry(struct replica *replica, memories_error **erro
                 "the deployment's damaged log in the shared state ends at entry %lld, but this machine's "
                 "cache ends at entry %lld",
                 (long long)last, (long long)seen);
-    error_hint(error, "run the same command on the machine that used the deployment last; to delete the missing log "
-                      "entries permanently, add --allow-data-loss");
+    error_hint(error, "run the same command on the machine that used the deployment last; to permanently delete "
+                      "the log entries that this machine lacks, add --allow-data-loss");
     return MEMORIES_CONFLICT;
 }
 
@@ -215,8 +215,8 @@ static int give_up_theirs(const struct finding *finding, struct store *store, bo
         return cache_keep_rows(state, &finding->replica->log, theirs->store, &finding->head, error);
     error_set(error, MEMORIES_CONFLICT, "%s has changes to %s that this machine's copy lacks", address, id);
     summary_blame(theirs, error);
-    error_hint(error, "find out who made the changes; to overwrite them anyway, and keep their records on this "
-                      "machine, add --allow-data-loss");
+    error_hint(error, "find out who made the changes; to overwrite them anyway, add --allow-data-loss (a copy of "
+                      "the overwritten records is kept on this machine)");
     return MEMORIES_CONFLICT;
 }
 
@@ -305,11 +305,12 @@ static int reset(struct state *state, memories_error **error)
     team_rewind(state->team);
     AUTO_ERROR memories_error *problem = NULL;
     if (team_refresh(state->team, NULL, NULL, state_limits(state), &problem) == MEMORIES_NOT_FOUND)
-        return error_with_hint(error, MEMORIES_NOT_FOUND,
-                               "restore the shared state from this machine's cache with `memories state push "
-                               "--from-cache`",
-                               "%s has no shared state that could replace this machine's cached copy",
-                               place_address(state->place));
+        return error_with_hint(
+            error, MEMORIES_NOT_FOUND,
+            "restore the shared state from this machine's cache with `memories state push "
+            "--from-cache`",
+            "there is no shared state at %s, so this machine's cached copy can't be replaced with it",
+            place_address(state->place));
     if (problem)
         return error_move(error, STEAL(problem));
     return cache_set_aside(state, NULL, error) ? MEMORIES_FAILED : state_save(state, error);

@@ -56,7 +56,8 @@ static int refuse_second(const struct state *state, memories_error **error)
     if (failed || !joined || !strcmp(joined, place_address(state->place)))
         return failed;
     return error_with_hint(error, MEMORIES_CONFLICT, "use another --state-dir, or first run: memories state leave",
-                           "%s has already joined the shared state %s", state->context->state_dir, joined);
+                           "the state directory %s has already joined the shared state %s", state->context->state_dir,
+                           joined);
 }
 
 /* New keys would shut out the cache of a state that was there. */

@@ -257,8 +257,8 @@ static int pull_cache(struct move *move, memories_error **error)
         store_audit_add(move->context->store, move->id, "from cache", NULL, error))
         return MEMORIES_FAILED;
     state_warn(move->state, move->id,
-               "the shared state at %s was not updated: if it becomes available again, other machines can still work "
-               "on %s there",
+               "the shared state at %s was not updated: if it becomes available again, other machines can "
+               "still use it to change %s",
                place_address(move->state->place), move->id);
     return cache_set_aside(move->state, &replica->log, error);
 }
@@ -282,8 +282,8 @@ static int pull(struct move *move, json_object *record, bool is_shared, memories
         return end_log(move, error) ? MEMORIES_FAILED : finish_pull(move, error);
     if (move->mark && !move->replica)
         context_say(move->context, MEMORIES_EVENT_WARNING, move->id, "state",
-                    "the shared state no longer records who pulled this deployment: make sure that nobody else has "
-                    "pulled it");
+                    "the shared state no longer records who pulled this deployment out of it: make sure that "
+                    "nobody else has also run `memories state pull` for the deployment");
     if (move->mark && (!move->replica || trace == TRACE_LAST))
         return finish_pull(move, error);
     if (move->mark && remove_own(move, error))

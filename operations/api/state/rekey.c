@@ -79,7 +79,7 @@ int memories_state_rekey(memories_context *context, const char *new_passphrase, 
         return error_move(error, problem);
     error_set(&more, memories_error_code(problem),
               "the new passphrase is in use, but some objects are still encrypted with the previous key");
-    error_hint(&more, "finish with the same passphrase: memories state rekey");
+    error_hint(&more, "finish the re-encryption with the same new passphrase: memories state rekey");
     error_chain(&problem, more);
     return error_move(error, problem);
 }

@@ -230,8 +230,9 @@ static int choose(const struct shelf *shelf, json_object *first, const char *at,
             *chosen = file;
     }
     return *chosen ? 0
-                   : error_set(error, MEMORIES_INVALID, "no backup in %s is as old as %s: the oldest is from %s",
-                               shelf->folder, at, json_get_string(first, "at"));
+                   : error_set(error, MEMORIES_INVALID,
+                               "no backup in %s was created at or before %s: the oldest is from %s", shelf->folder, at,
+                               json_get_string(first, "at"));
 }
 
 static memories_backup_file *open_chosen(const struct shelf *shelf, json_object *chosen, memories_error **error)

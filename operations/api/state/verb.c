@@ -37,7 +37,8 @@ int verb_lock_keys(const memories_context *context, int *lock, memories_error **
     return error_with_hint(error, MEMORIES_BUSY,
                            "wait until that process has finished; `memories list` shows the operations in "
                            "progress",
-                           "another process is working on a shared deployment with the keys in %s", context->state_dir);
+                           "another process is working on a shared deployment and is using the encryption keys in %s",
+                           context->state_dir);
 }
 
 int verb_check_passphrase(const char *passphrase, memories_error **error)

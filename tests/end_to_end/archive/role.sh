@@ -42,7 +42,7 @@ says() {
     expect "$wanted_code" memories plan node.yaml $phrase "$@"
     contains "$out$err" "$text"
 }
-says 3 "$key opens the metadata service" --set "$key=$role"
+says 3 "$key lets the application reach the cloud" --set "$key=$role"
 says 3 'can only access an archive at' --set backup.archive.to=/srv/archive
 says 3 'both a role and access keys' --set backup.archive.keys=other
 says 3 'backup.archive.role' --set 'backup.archive.role=a b'

@@ -30,7 +30,7 @@ contains "$err" 'mo (months)'
 
 echo "a shorter keep"
 expect 0 memories plan shop --set backup.archive.keep=6m
-contains "$err" 'for months, write 6mo'
+contains "$err" 'if you mean months, write 6mo'
 contains "$err" 'will delete all history older than 6m'
 expect 0 memories plan shop --set backup.archive.keep=1d --set "backup.archive.to=$archive-2"
 echo "$out$err" | lacks shortened

@@ -189,7 +189,7 @@ aws_forget
 expect 0 memories resume host
 aws_is '[call for call in calls if not call.startswith(("Describe", "Get"))]' "[]"
 expect 0 memories plan host "$test_dir/standalone.yaml"
-contains "$out$err" "instance_type is no longer set in the configuration: the nodes keep t3.large"
+contains "$out$err" "instance_type is no longer set in the configuration: the nodes keep the current value, t3.large"
 
 # Firewall rules change in place too.
 sed 's/"80"/"443"/' "$test_dir/changed.yaml" >"$test_dir/other.yaml"

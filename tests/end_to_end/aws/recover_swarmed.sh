@@ -104,7 +104,7 @@ lost
 
 # Those that the configuration on record does not name would be shut out.
 expect 1 memories rotate "$id" --ca
-contains "$err" "recover the deployment again, with a FILE that lists all 4"
+contains "$err" "recover\` again, with MEMORIES_STATE_DIR set to an empty directory and a configuration file that lists all 4"
 MEMORIES_STATE_DIR=$test_dir/barest
 secrets=$MEMORIES_STATE_DIR/secrets/$id
 cp "$test_dir/larger.yaml" "$test_dir/swarmed.yaml"

@@ -94,7 +94,7 @@ cloud_forget
 expect 1 "$cloud_program" scale s10 --group member=5 --no-wait
 contains "$err" "RunInstances was refused"
 equal "$(has_launcher)" False
-contains "$err" "the nodes get the current setup"
+contains "$err" "a rolling restart gives the nodes this version's instructions"
 
 # A first deployment is checked with what its first heal and rotation add.
 told_bytes() { printf '%s\n' "$err" | sed -n 's/.* takes \([0-9]*\) bytes compressed.*/\1/p'; }

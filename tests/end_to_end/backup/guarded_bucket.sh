@@ -56,7 +56,7 @@ leave_room 11
 expect 0 memories backup one s3://bucket/backups/monday.backup
 refuses_restore() {
     expect 1 memories restore one s3://bucket/backups/monday.backup
-    contains "$err" "the state directory $MEMORIES_STATE_DIR does not have enough disk space for a decrypted copy"
+    contains "$err" "the state directory $MEMORIES_STATE_DIR does not have enough disk space for both the download and a decrypted copy"
 }
 refuses_restore
 bucket_faults '{"action": "list", "kind": "refuse", "count": 0}' # then the download tells the size
@@ -71,6 +71,6 @@ refuses s3://bucket/backups/thursday.backup "the state directory $MEMORIES_STATE
 wait_until 20 has_started 5
 expect 0 memories stop one
 expect 1 memories backup one s3://bucket/backups/thursday.backup
-contains "$err" "to the state directory $MEMORIES_STATE_DIR"
+contains "$err" "temporary copy in the state directory $MEMORIES_STATE_DIR"
 expect 0 memories delete one
 umount -l "$MEMORIES_STATE_DIR"

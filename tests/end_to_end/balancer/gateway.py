@@ -543,7 +543,7 @@ class Settings(Case):
                               ("targets: expected a list", [{"port": self.port}]),
                               ("protocol: expected", [self.route(protocol="udp")]),
                               ("check: expected", [self.route(check="/a\n b")]),
-                              ("requires a check", [self.route(protocol="tcp", primary_check_port=1)]),
+                              ("has a health check", [self.route(protocol="tcp", primary_check_port=1)]),
                               ("check_steps: expected", [self.route(protocol="tcp", check_steps=[{"send": "a"}])]),
                               *((f"item {index + 1} is not one of", [self.route(
                                   protocol="tcp", primary_check_port=1, check_steps=[{"send": "a"}] * index + [step])])

@@ -154,8 +154,8 @@ class Routing(SitesCase):
 
     def test_a_fallback_with_tls_has_to_prove_itself(self):
         route = site("a.test", fallbacks=[self.start_server("first")], **TO_SERVER)
-        self.assertIn("need a fallback_authority", self.offer(route))
-        self.assertIn("rejects fallback_authority", self.offer(route, authority=self.gateway.file))
+        self.assertIn("`fallbacks` requires `fallback_authority`", self.offer(route))
+        self.assertIn("rejects the setting `fallback_authority`", self.offer(route, authority=self.gateway.file))
         self.set(route, authority=self.own("first"))
         self.assertEqual(self.ask(path="/v1/memories")["status"], 401)
         self.gateway.await_route(working=1)

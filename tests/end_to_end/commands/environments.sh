@@ -50,7 +50,7 @@ for wrong in 'a: {workload: {}}' 'a: {topology: swarmed}' 'a: [1]' 'a: {name: A}
 done
 equal "$(memories __complete update shop shop.yaml --env st | cut -f1)" staging
 
-refused "can only be embedded in text in an environment variable" validate shop.yaml --set 'workload.command=[a, "-p%{secret:db}"]'
+refused "can be embedded in longer text only in the value of an environment variable" validate shop.yaml --set 'workload.command=[a, "-p%{secret:db}"]'
 mkdir app
 touch app/a
 refused "a build can't use secrets" validate shop.yaml --set workload.directory=app \

@@ -100,13 +100,13 @@ contains "$err" "did you mean"
 # What is no longer there has to be supplied, and each place is named.
 expect 3 memories update work "$test_dir/work.yaml"
 contains "$err" "work.yaml:"
-contains "$err" "config.workload.services[0].environment.PASSWORD: this is a placeholder for a value that $id no longer has"
+contains "$err" "config.workload.services[0].environment.PASSWORD: this placeholder stands for a hidden value that the deployment $id no longer has"
 contains "$err" "replace the placeholder with the value, or with secret:NAME, and provide that secret with --secret NAME=FILE"
 memories export work --reveal >"$test_dir/revealed.yaml"
 contains "$(cat "$test_dir/revealed.yaml")" "TOKEN: secret:token"
 expect 0 memories --quiet delete work
 expect 3 memories deploy "$test_dir/work.yaml"
-contains "$err" "config.workload.services[0].command[5]: this is a placeholder for a value of $id, but that deployment is not recorded on this machine"
+contains "$err" "config.workload.services[0].command[5]: this placeholder stands for a hidden value of the deployment $id, but that deployment is not recorded on this machine"
 expect 4 memories export work
 expect 0 memories --quiet deploy "$test_dir/revealed.yaml" --secret "token=$test_dir/token"
 wait_until 10 shows work "$(echo "$shown" | sed 's/hunter2-of-work/new 1/; s/012345678n/abc/')"

@@ -63,7 +63,7 @@ changes_nothing 1 scale idle --worker-nodes 4
 contains "$err" "nodes[node1].bootstrap.files[%c/settings].content must change"
 install_topology 'VERSION = "3.0.0"' 'PREFIX = "box"'
 changes_nothing 1 heal idle
-contains "$err" "plans different nodes"
+contains "$err" "would create a different set of nodes"
 
 echo "new nodes get the recorded design"
 install_topology 'VERSION = "3.0.0"' 'COUNT = 1'

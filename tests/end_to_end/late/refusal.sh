@@ -9,7 +9,7 @@ for command in plan deploy; do
     expect 3 memories $command cluster.yaml
     contains "$err" "there is no address for node node1"
     contains "$err" "provider lease learns a node's address only after creating the node"
-    contains "$err" "ask the author of lease to name an \`address_resource\`"
+    contains "$err" "ask the author of lease to declare an \`address_resource\`"
 done
 [ ! -e "$MEMORIES_STATE_DIR/lease" ] || fail "something was created"
 
@@ -23,4 +23,4 @@ contains "$out" \
     "advice prepare: prepare: the address of node1 is null after \`prepare\`, so neither a cluster nor a service"
 contains "$out" "as the node's \`address_resource\` (documents.md), or write a machine driver"
 expect 1 memories-plugin check --only prepare --config cluster.yaml plugins/provider-lease.exec
-contains "$out" "to name an \`address_resource\`"
+contains "$out" "to declare an \`address_resource\`"

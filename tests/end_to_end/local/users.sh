@@ -38,12 +38,12 @@ END
 
 if [ "$(id -u)" -ne 0 ]; then
     expect 0 memories validate "$test_dir/web.yaml"
-    contains "$out$err" "its key \`user\` is stored but has no effect"
+    contains "$out$err" "the service's key \`user\` is stored but has no effect"
     skip_rest "only root has other accounts"
 fi
 if unshare --map-root-user true 2>/dev/null; then # there is no other account
     expect 0 unshare --map-root-user memories plan "$test_dir/web.yaml" --set isolation=process --set 'workload.ports=[8080]'
-    contains "$out$err" "its key \`user\` is stored but has no effect"
+    contains "$out$err" "the service's key \`user\` is stored but has no effect"
 else
     skip_part "there are no user namespaces"
 fi
@@ -53,7 +53,7 @@ can_isolate || skip "nodes can't have namespaces here: $why_not"
 # Root without the right to mount is told so beforehand.
 for command in validate plan; do
     expect 0 setpriv --bounding-set -sys_admin memories $command "$test_dir/web.yaml" --set isolation=process
-    contains "$out$err" "its key \`user\` is stored but has no effect"
+    contains "$out$err" "the service's key \`user\` is stored but has no effect"
 done
 
 # A user that was not honoured, as by an earlier version, comes into effect by an update, and not by its way back.

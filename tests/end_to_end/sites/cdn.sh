@@ -32,7 +32,7 @@ await_words() { wait_until 60 name_has "$1" ".problem // \"\" | contains(\"$2\")
 await_words redirects.test "whose port 80 redirects with HTTP 302"
 await_words robots.test "whose port 80 responds with HTTP 403"
 await_words hairpin.test "whose port 80 does not respond to the node"
-await_words captcha.test "but should point to $front: change its DNS record, because another server responds with HTTP 200"
+await_words captcha.test "but should point to $front: change its DNS record, because at the current address another server responds with HTTP 200"
 
 wait_until 120 name_has robots.test '.not_after != null and .problem == null'
 await_certificate 1

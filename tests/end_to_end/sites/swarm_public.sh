@@ -50,6 +50,6 @@ ends_with_quote() {
     memories status swarm >told && finds '^Last lines of memories-gateway' <told
 }
 wait_until 120 ends_with_quote
-finds 'targets work' <told
+finds 'backend servers. work' <told
 lacks 'request client=' <told
 expect 0 memories delete swarm --yes

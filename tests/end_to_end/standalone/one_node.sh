@@ -8,7 +8,7 @@ on_hosts() {
 }
 
 on_hosts "one.invalid, two.invalid"
-contains "$err" "the other hosts are only spares for \`heal\`; to run the workload on all hosts, deploy it with topology: swarmed"
+contains "$err" "the other hosts are only spares that \`memories heal\` can move it to; to run the workload on all hosts, deploy it with topology: swarmed"
 on_hosts one.invalid
 echo "$err" | lacks spares
 

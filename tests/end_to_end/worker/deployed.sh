@@ -50,7 +50,7 @@ remember hail 'Hail on the maize'
 remember well 'The well is dry'
 pid_of memories-worker && fail "a worker that nobody has asked for"
 expect 0 memories update one full.yaml
-contains "$err" "the secret key has no value, so the model gets a random key"
+contains "$err" "the secret key has no value, so a random key is generated for the model"
 expect 0 memories update one full.yaml --secret key=key --trace-plugin standalone --trace-file trace
 case $err in *'random key'*) fail "$err" ;; esac
 owner_is Ann

@@ -121,7 +121,7 @@ START_TEST(multiplying_alternatives_are_given_up)
     AUTO_JSON json_object *document = json_tokener_parse(bytes);
     AUTO_JSON json_object *value = json_object_new_string("x");
     AUTO_FREE char *found = say(document, value);
-    ck_assert_str_eq(found, "v: is too complex to be checked");
+    ck_assert_str_eq(found, "v: is too complex to be checked against the schema");
 }
 END_TEST
 

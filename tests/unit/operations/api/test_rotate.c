@@ -90,8 +90,8 @@ START_TEST(nodes_that_are_not_on_record_are_not_shut_out)
     api_expect(recovered, error, "running");
     AUTO_FREE char *message = text_format("%s has 5 nodes, but its stored configuration lists 2", id);
     const char *hint =
-        "recover the deployment again, with a FILE that lists all 5 nodes and MEMORIES_STATE_DIR set to an empty "
-        "directory";
+        "run `memories recover` again, with MEMORIES_STATE_DIR set to an empty directory and a configuration file "
+        "that lists all 5 nodes";
     memories_deployment *rotated = rotate(MEMORIES_ROTATE_AUTHORITY, &error);
     api_expect_error(rotated, error, MEMORIES_CONFLICT, message, hint);
     ck_assert(!has_begun());

@@ -246,7 +246,7 @@ static const struct {
     { "\"default_user\": \"own\"", false, NULL, NULL, NULL, NULL },
     { "\"user\": \"root\"", false, NULL, NULL, NULL, NULL },
     { "\"user\": \"www-data\"", false, NULL, NULL, NULL,
-      "its key `user` is stored but has no effect on old and 1 more node: " },
+      "the service's key `user` is stored but has no effect on old and 1 more node: " },
 };
 
 static const char *user_of(json_object *spec, size_t node, size_t service)

@@ -1039,7 +1039,7 @@ START_TEST(a_holder_outlasts_a_rekey_which_is_finished_afterwards)
     ann_begins();
     memories_state_rekey(bob, "new words", 0, &error);
     AUTO_FREE char *hint = memories_error_program_hint(memories_error_next(error));
-    ck_assert_pstr_eq(hint, "finish with the same passphrase: memories_state_rekey");
+    ck_assert_pstr_eq(hint, "finish the re-encryption with the same new passphrase: memories_state_rekey");
     failed_with(MEMORIES_BUSY, "is being worked on");
     ok(intend("a", &error));
     store_lease_release(held, lease);
