@@ -97,7 +97,7 @@ refused_at_first 'the provider ssh (--with-plugins)' standalone ssh '{}'
 for missing in 'the topology consensus' 'the provider ssh'; do refused_at_first "$missing" consensus ssh '{}'; done
 
 write standalone local "{$idle, healing: false, logging: {retention_days: 3}}"
-warning="no agent is running to act on \`logging.retention_days\`; memories was built without $agent"
+warning="no agent is running, but the agent is needed for \`logging.retention_days\`; memories was built without $agent"
 expect 0 memories deploy site.yaml --name idle
 contains "$err" "$warning"
 expect 0 memories status idle --json

@@ -44,8 +44,8 @@ static int refuse(const memories_context *context, const char *path, int reason,
     if (reason == EAGAIN) {
         error_set(error, MEMORIES_BUSY, "another process already manages the deployments of %s", context->state_dir);
         error_hint(error,
-                   "only one process can manage these deployments; to replace the running process, stop it: it "
-                   "has the file %s open",
+                   "only one process can manage these deployments; to replace the running process, stop the "
+                   "process that has the file %s open",
                    path);
         return MEMORIES_BUSY;
     }

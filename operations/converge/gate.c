@@ -179,9 +179,10 @@ static int await_missed(struct passage *passage, json_object *members, bool is_s
     if (!is_electing && now_ms - passage->starting_ms >= hoped_ms)
         return refuse(passage, missed, error);
     const char *name = json_get_string(missed, "name"), *why = json_get_string(missed, "message");
-    AUTO_FREE char *text = text_format("%s must be healthy before another node is restarted%s%s (if it hangs: memories "
-                                       "restart %s --node %s)",
-                                       name, why ? ": " : "", why ? why : "", passage->session->id, name);
+    AUTO_FREE char *text =
+        text_format("%s must be healthy before another node is restarted%s%s (if the unhealthy node hangs: "
+                    "memories restart %s --node %s)",
+                    name, why ? ": " : "", why ? why : "", passage->session->id, name);
     return !text ||
                    json_set_string(answer, "message",
                                    is_electing ? "waiting for a majority of the members to be available" : text) ||

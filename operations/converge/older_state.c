@@ -214,7 +214,8 @@ static void write_stamp(struct session *session, json_object *node, json_object 
     AUTO_ERROR memories_error *problem = NULL;
     if (stamp && !json_equal(stamp, stored) && private_store_write(session, node, STAMP_FILE, stamp, &problem))
         session_printf(session, MEMORIES_EVENT_WARNING, "state",
-                       "can't record this change on %s, so that node would not detect an outdated shared state: %s",
+                       "can't record this change on %s, so that node can't be used to detect that the shared state "
+                       "is outdated: %s",
                        resource_node(node), memories_error_message(problem));
 }
 

@@ -68,8 +68,8 @@ static int probe_from(struct peer_watch *watch, struct session *session, json_ob
     for (int port; (port = find_blocked(session, request, peers, from, to));) {
         const char *target = json_get_string(*to, "name");
         AUTO_FREE char *text =
-            text_format("port %d of %s is blocked: %s listens there, but no connection from %s arrives", port, target,
-                        target, json_get_string(from, "name"));
+            text_format("port %d of %s is blocked: %s listens on that port, but no connection from %s arrives", port,
+                        target, target, json_get_string(from, "name"));
         int64_t lasted_ms = text ? port_watch_note(&watch->port, session, text, 0) : 0;
         if (lasted_ms >= PORT_BLOCKED_MS || wait_is_over(&wait))
             return lasted_ms >= port_timeout_ms(session, PORT_BLOCKED) ? port : 0;

@@ -214,7 +214,8 @@ static void explain_refusal(const struct session *session, json_object *successo
     AUTO_FREE char *nodes = json_join(successors, "node", ", ", 3);
     memories_error *more = NULL;
     error_set(&more, memories_error_code(*error),
-              "no machine was deleted, because the check of a replacement machine for %s failed",
+              "no machine was deleted, because the machine that would replace %s failed its preliminary "
+              "check",
               nodes ? nodes : session->id);
     ERROR_MARK(error, is_from_creation);
     error_chain(error, more);

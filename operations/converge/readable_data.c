@@ -86,7 +86,7 @@ static int check_architecture(const struct check *check, const char *node, const
 static int refuse_system(const struct check *check, const char *node, const char *move, memories_error **error)
 {
     const char *id = check->session->id;
-    error_set(error, MEMORIES_UNSUPPORTED, "%s's files on %s would move %s", check->owner, node, move);
+    error_set(error, MEMORIES_UNSUPPORTED, "the data files of %s on %s would move %s", check->owner, node, move);
     error_cause(error,
                 "another operating system may lack the version of %s that wrote the files, or may sort text "
                 "differently",
@@ -116,12 +116,11 @@ static int check_system(const struct check *check, const char *node, memories_er
     bool has_machine = machine && !resource_is_lost_or_broken(machine);
     if (!check->takes_risk && (has_machine || (from && to)))
         return refuse_system(check, node, move, error);
-    return warn(
-        check, node,
-        text_format("%s's files move %s; the new operating system must have the same version of %s, and you must "
-                    "rebuild the indexes afterwards",
-                    check->owner, move, check->owner),
-        error);
+    return warn(check, node,
+                text_format("the data files of %s move %s; the new operating system must have the same version of %s, "
+                            "and you must rebuild the indexes afterwards",
+                            check->owner, move, check->owner),
+                error);
 }
 
 static int check_node(const struct check *check, const char *node, json_object *choice, memories_error **error)

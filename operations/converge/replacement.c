@@ -214,8 +214,8 @@ static int refuse_gone(struct session *session, json_object *loss, memories_erro
     error_cause(error, "a replacement for %s starts without its data%s%s", node, path ? ", which was in " : "",
                 path ? path : "");
     error_hint(error,
-               "replace the node and lose its data with: memories heal %s --node %s, or the same command with "
-               "--allow-data-loss",
+               "to replace the node and discard its data, run `memories heal %s --node %s`, or repeat your "
+               "command with --allow-data-loss",
                session->id, node);
     return MEMORIES_CONFLICT;
 }

@@ -404,7 +404,7 @@ static void report_http2(struct session *session, json_object *entries)
     bool is_demanded = json_get_bool(json_get(record_config(session->record), "network"), "http2", false);
     const char *operation = record_has_worked(session->record) ? "balance" : "change";
     const char *whose = json_get(record_spec(session->record), "swarm")
-                            ? "; a swarm uses the HAProxy version that memories was built with"
+                            ? "; a swarm's HAProxy version is fixed when memories is built"
                             : "";
 
     if (entry)

@@ -54,8 +54,8 @@ static int refuse_foreign(const struct session *session, json_object *machine, m
     }
 
     error_cause(error,
-                "the data disk that memories has recorded, %s, lacks the data that was written since another "
-                "disk was attached in its place",
+                "the recorded data disk %s is out of date: another disk was attached in its place, and the "
+                "data written since then is only on that other disk",
                 given);
     error_hint(error,
                ADOPTION_HINT "; to return to the recorded disk, use the same command with the recorded disk's id",
@@ -83,9 +83,9 @@ int attached_disk_describe(const struct session *session, json_object *machine, 
 {
     const char *node = resource_node(machine), *foreign = attached_disk_foreign(session, machine);
     if (foreign)
-        *text =
-            text_format("%s has the disk %s, which is not its recorded data disk, and can't be healed; " ADOPTION_HINT,
-                        node, foreign, session->id, node, foreign);
+        *text = text_format(
+            "%s can't be healed, because the attached disk %s is not its recorded data disk; " ADOPTION_HINT, node,
+            foreign, session->id, node, foreign);
     else if (ends_with_machine(session, machine))
         *text = text_format("the data disk of %s would be deleted with its machine; " KEEPING_HINT, node);
     else

@@ -233,12 +233,12 @@ static char *describe_emptied(const char *id, json_object *set)
 {
     AUTO_FREE char *paths = json_join(json_get(set, "lost_paths"), NULL, ", ", PATHS_NAMED);
     if (paths && *paths)
-        return text_format("the files of workload.keep are gone from %%d/" MARKER_KEPT
+        return text_format("the files listed under `workload.keep` are gone from %%d/" MARKER_KEPT
                            " (%s); restore them with `memories restore %s FILE`, or accept the loss with "
                            "`memories exec %s -- rm " MARKER_KEPT_LIST "`",
                            paths, id, id);
     if (marker_lacks_kept(set))
-        return text_format("the files of workload.keep are gone from %%d/" MARKER_KEPT
+        return text_format("the files listed under `workload.keep` are gone from %%d/" MARKER_KEPT
                            "; restore them with `memories restore %s FILE`, or accept the loss by "
                            "recreating the kept paths there",
                            id);

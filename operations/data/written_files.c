@@ -45,8 +45,8 @@ static int add_node(json_object *found, struct session *session, json_object *re
 
     const char *message = json_get_string(answer, "message");
     if (!answer && memories_error_code(problem) == MEMORIES_FAILED)
-        message = "the node can't list the files written outside the data directory until `memories update` "
-                  "ships new files to the node";
+        message = "the node can't list the files written outside the data directory; run `memories update` to "
+                  "send the node the files that this check needs";
     else if (!answer)
         message = "the node could not be checked for files written outside the data directory";
     if (!message)

@@ -47,8 +47,8 @@ int lock_test(struct place *place, struct place_limits limits, memories_error **
               "changes there",
               place_address(place));
     error_cause(error, "it has replaced " LAYOUT_LOCK_TEST ", and would let two commands overwrite each other's work");
-    error_hint(error, "some storage services lose this feature when versioning is enabled; copy all objects to a "
-                      "bucket that supports it, and use that address. docs/operating/team/places.md lists the "
-                      "services");
+    error_hint(error, "some storage services lose conditional writes when versioning is enabled; copy all objects "
+                      "to a bucket that supports such writes, and use its address (see "
+                      "docs/operating/team/places.md)");
     return MEMORIES_UNSUPPORTED;
 }

@@ -137,7 +137,8 @@ static int open_record(struct log_read *read, int64_t number, const struct place
     if (code)
         return code;
     if (is_chained && memcmp(record->trailer.follows, read->head.hash, LOG_HASH_BYTES) != 0)
-        return object_damaged(read->log.team->place, object->name, "does not follow the entry before it", &read->error);
+        return object_damaged(read->log.team->place, object->name,
+                              "does not follow the previous entry of the change log", &read->error);
     if (read->oldest_key == 0 || record->key < read->oldest_key)
         read->oldest_key = record->key;
     return 0;

@@ -245,9 +245,11 @@ static int enter(struct catalog *catalog, const void *wish, memories_error **err
         return MEMORIES_CONFLICT;
     }
     if (catalog->epoch != log->epoch)
-        return error_with_hint(error, MEMORIES_BUSY, "nothing was changed: run the command again",
-                               "the shared state at %s got a new encryption key or was cleaned up in the meantime",
-                               address);
+        return error_with_hint(
+            error, MEMORIES_BUSY, "nothing was changed: run the command again",
+            "the shared state at %s was cleaned up, or got a new encryption key, while this command was "
+            "running",
+            address);
     if (same_id)
         catalog_remove_log(catalog, same_id);
     return catalog_add_log(catalog, log) ? 0 : error_no_memory(error);

@@ -19,7 +19,7 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
     }
     if (wanted->node && !json_find(record_nodes(session->record), "name", wanted->node)) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no node %s", session->id, wanted->node);
-        error_hint(error, "`memories show %s` lists its nodes", session->id);
+        error_hint(error, "`memories show %s` lists the deployment's nodes", session->id);
         return MEMORIES_NOT_FOUND;
     }
     AUTO_JSON json_object *resources = session_recorded(session, error);

@@ -135,10 +135,10 @@ int backward_return(struct migration *migration, memories_error **error)
                    migration->source->id);
     const char *backup = json_get_string(migration->journal, "backup");
     if (backup)
-        session_printf(
-            migration->source, MEMORIES_EVENT_WARNING, "migrate",
-            "the writes since the migration are in a backup; to read them: memories deploy --from %s --name NEW",
-            backup);
+        session_printf(migration->source, MEMORIES_EVENT_WARNING, "migrate",
+                       "the data written since the migration was saved in a backup; to read that data, run: "
+                       "memories deploy --from %s --name NEW",
+                       backup);
 
     handover_update_users(migration->source, json_get_string(migration->journal, "target"));
     handover_settle_stopped(migration->target);

@@ -180,7 +180,7 @@ static int start_target(struct migration *migration, memories_error **error)
     if (record_has_goal(migration->target->record, "stopped")) {
         const char *name = uses_name_of(migration->target->record);
         error_set(error, MEMORIES_CONFLICT, "%s was stopped, so the migration can't be finished", name);
-        error_hint(error, "start it first: memories start %s", name);
+        error_hint(error, "start the deployment first: memories start %s", name);
         return MEMORIES_CONFLICT;
     }
 

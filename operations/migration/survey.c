@@ -112,7 +112,7 @@ static int find_surroundings(struct session *source, json_object *surroundings, 
         AUTO_FREE char *text = is_loss || json_get(item, "deployment_id") ? NULL : inventory_describe(item);
         if (text)
             session_printf(source, MEMORIES_EVENT_WARNING, "migrate",
-                           "this data is not migrated, and %s behind on the old deployment: %s",
+                           "the following data is not migrated, and %s behind on the old deployment: %s",
                            json_get(item, "unchecked") ? "may stay" : "stays", text);
     }
     backup_lineage_clear(&lineage);

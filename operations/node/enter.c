@@ -146,7 +146,7 @@ static int choose_host(struct execution *execution, memories_error **error)
         return 0;
     error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"%s%s", session->id, service, named ? " on " : "",
               named ? named : "");
-    error_hint(error, "`memories show %s --json` lists its services and nodes", session->id);
+    error_hint(error, "`memories show %s --json` lists the deployment's services and nodes", session->id);
     return MEMORIES_NOT_FOUND;
 }
 
@@ -167,7 +167,7 @@ static json_object *choose_node(struct execution *execution, memories_error **er
         return node;
     if (name && !node) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", id, name);
-        error_hint(error, "`memories show %s` lists its nodes", id);
+        error_hint(error, "`memories show %s` lists the deployment's nodes", id);
         return NULL;
     }
     error_set(error, MEMORIES_CONFLICT, "%s%s%s is not running", name ? name : "", name ? " of " : "", id);

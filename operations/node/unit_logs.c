@@ -258,11 +258,12 @@ int unit_logs_read(struct session *session, const struct log_request *wanted, me
     if (!reading.sizes || !reading.warned || !reading.shown)
         return error_no_memory(error);
     if (count_nodes(&reading) > NODES_MAX)
-        return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                               "select a node with --node, or let the cloud collect the logs: see config.logging",
-                               "the logs of %s are stored only on its %zu nodes, and at most %d nodes can be read at "
-                               "once",
-                               session->id, count_nodes(&reading), NODES_MAX);
+        return error_with_hint(
+            error, MEMORIES_UNSUPPORTED,
+            "select a node with --node, or set the key config.logging so that the cloud collects the logs",
+            "the logs of %s are stored only on its %zu nodes, and at most %d nodes can be read at "
+            "once",
+            session->id, count_nodes(&reading), NODES_MAX);
     int failed = read_round(&reading, error);
     return failed || !wanted->follow ? failed : follow(&reading, error);
 }

@@ -181,10 +181,12 @@ static int begin(struct session *session, const struct node_command *command, co
         return end == WAIT_CANCELLED ? session_cancelled(session, error) : 0;
     if (way->result.start_error)
         return error_set_errno(error, way->result.start_error, "can't run %s", way->child.arguments[0]);
-    return FIRST_FAILURE(command ? node_command_explain(session, command, &way->login, &way->result, error) : 0,
-                         error_set(error, MEMORIES_FAILED,
-                                   "%s does not forward standard input to the command that it runs for %s (%s)",
-                                   way->child.arguments[0], session->id, way->result.how));
+    return FIRST_FAILURE(
+        command ? node_command_explain(session, command, &way->login, &way->result, error) : 0,
+        error_set(error, MEMORIES_FAILED,
+                  "the program %s does not forward its standard input to the command that it runs on a node of "
+                  "%s (%s)",
+                  way->child.arguments[0], session->id, way->result.how));
 }
 
 int way_back_open(struct session *session, const struct node_command *command, struct way_back **way,

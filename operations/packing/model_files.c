@@ -41,7 +41,8 @@ static int check_file(const memories_context *context, json_object *model, const
                                "the model's file is not in GGUF format");
     if (!manifest || !expected || !strcmp(expected, manifest->entries[0].sha256))
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "download the file again, or correct the key sha256",
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "download the file again, or correct the checksum under the key `sha256`",
                            "the model's file has the SHA-256 %s, not %s", manifest->entries[0].sha256, expected);
 }
 

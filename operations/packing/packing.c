@@ -229,7 +229,7 @@ static void warn_of_withheld(const struct selection *selection)
     static const char note[] =
         "these files are not shipped, because they may contain secrets: %s; if a program needs one "
         "of these files, add a line such as !/.env to %s/" IGNORE_FILE
-        " (the same line without ! suppresses this note)%s";
+        " (to keep the file excluded and hide this note, add the line without the !)%s";
     const char *rule = selection->withholds_settings ? "; the setting `defaults: \"1.0\"` excludes fewer files" : "";
     json_object *files = selection->withheld;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
@@ -242,7 +242,7 @@ static void warn_of_shipped(const struct selection *selection)
     static const char note[] =
         "these files are shipped unencrypted because of defaults: \"1.0\", although they may contain "
         "secrets: %s; to exclude a file, add a line such as /.env to %s/" IGNORE_FILE
-        " (!/.env ships it without this note)";
+        " (to keep shipping the file and hide this note, add the line !/.env instead)";
     json_object *files = selection->shipped;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
@@ -252,8 +252,9 @@ static void warn_of_shipped(const struct selection *selection)
 static void warn_of_suspects(const struct selection *selection)
 {
     static const char note[] =
-        "these files are shipped, although they may contain secrets from before a recovery or an "
-        "upgrade: %s; to exclude a file, add a line /NAME to %s/" IGNORE_FILE " (!/NAME ships it without this note)";
+        "these files are shipped, but may contain old secrets, from before the deployment's recovery "
+        "or an upgrade: %s; to exclude a file, add a line /NAME to %s/" IGNORE_FILE
+        " (to keep shipping the file and hide this note, add the line !/NAME instead)";
     json_object *files = selection->suspects;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
@@ -389,8 +390,8 @@ static void warn_of_old_selection(memories_context *context, const memories_conf
         return;
 
     AUTO_FREE char *text =
-        text_format("%s keeps the files that were packed earlier; with `defaults: \"%s\"`, .env and similar "
-                    "files are %s only when you run: memories update %s FILE",
+        text_format("%s keeps the files that were packed earlier, so the new setting `defaults: \"%s\"` has no "
+                    "effect on them yet; .env and similar files are %s when you run: memories update %s FILE",
                     json_get_string(place, "path"), defaults_text(config->defaults), withholds ? "removed" : "added",
                     record_id(record));
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);

@@ -123,11 +123,11 @@ static int report_unused(memories_context *context, const memories_config *confi
 
     if (json_count(unused) == (size_t)json_object_object_length(config->secret_entries))
         return error_with_hint(error, MEMORIES_INVALID, hint,
-                               "the configuration uses no entry of the file of secrets, which contains %s", names);
+                               "the configuration uses none of the entries in the secrets file: %s", names);
 
     if (json_count(unused))
         warn(context,
-             "these entries of the file of secrets are not stored, because the configuration does not use "
+             "these entries in the secrets file are not stored, because the configuration does not use "
              "them: %s; %s",
              names, hint);
     return 0;
@@ -186,7 +186,7 @@ static int warn_of_random_values(memories_context *context, const memories_confi
         return error_no_memory(error);
 
     if (*missing)
-        warn(context, "these secrets are not in the file of secrets, so they get random values: %s", missing);
+        warn(context, "these secrets are not in the secrets file, so they get random values: %s", missing);
     return 0;
 }
 

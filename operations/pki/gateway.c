@@ -86,13 +86,13 @@ const char *gateway_site_fault(const char *pem)
     AUTO_X509 X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
     AUTO_PKEY EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
     if (strstr(pem, "----------BEGIN"))
-        return "a line break is missing between two of its PEM blocks";
+        return "the PEM text lacks a line break between two of its blocks";
     if (!certificate)
-        return "it contains no certificate in PEM format";
+        return "the text contains no certificate in PEM format";
     if (!key)
-        return "it contains no private key, or the key is protected by a passphrase";
+        return "the PEM text contains no private key, or the key is protected by a passphrase";
     if (X509_check_private_key(certificate, key) != 1)
-        return "its private key does not match its first certificate";
+        return "the private key does not match the first certificate in the PEM text";
     return NULL;
 }
 

@@ -112,7 +112,10 @@ int tokens_adopt(struct secrets *secrets, const char *name, const char *value, c
     bool is_digest = strlen(digest) == DIGEST_DIGITS && strspn(digest, "0123456789abcdef") == DIGEST_DIGITS;
     bool fits = !value || (sha256_hex(value, strlen(value), digits, sizeof digits) && !strcmp(digits, digest));
     if (!is_digest || !fits)
-        return error_set(error, MEMORIES_INVALID, "the token %s can't be carried over, because it is damaged", name);
+        return error_set(error, MEMORIES_INVALID,
+                         "the token %s can't be transferred to this deployment, because its value or its checksum is "
+                         "damaged",
+                         name);
 
     AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, secrets_directory(secrets));
     AUTO_JSON json_object *digests = read_digests(path, error);

@@ -92,7 +92,8 @@ int place_add_object(struct place_request *listing, const char *name, int64_t by
     size_t count = listing->object_count;
     if (count == PLACE_OBJECTS_MAX)
         return error_with_hint(error, MEMORIES_FAILED, "use a path that no program other than memories writes to",
-                               "there are more than %zu objects below \"%s\"", count, listing->name);
+                               "the storage location has more than %zu objects whose names begin with \"%s\"", count,
+                               listing->name);
     if (!(count & (count - 1))) { /* the array is full at each power of two */
         struct place_object *grown = reallocarray(listing->objects, count ? 2 * count : 1, sizeof *grown);
         if (!grown)
@@ -263,7 +264,8 @@ int place_send(struct place *place, struct place_request *requests, size_t count
     for (size_t i = 0; i < count; i++) {
         requests[i] = unanswered(&requests[i]);
         if (!is_valid(&requests[i]))
-            failed = error_set(error, MEMORIES_INVALID, "%s can't store \"%.200s\": its name or size is not allowed",
+            failed = error_set(error, MEMORIES_INVALID,
+                               "%s can't store the object \"%.200s\": the object's name or size is not allowed",
                                place->address, requests[i].name);
     }
     if (!limits.timeout_ms)

@@ -156,7 +156,8 @@ static int take_page(const struct exchange *exchange, struct place_request *list
         const char *name = json_get_string(object, "name");
         int64_t bytes = json_get_int(object, "bytes", -1), modified_ms = json_get_int(object, "modified_ms", -1);
         if (!text_begins_with(name, listing->name))
-            return defect(exchange, listing, "with an object whose \"name\" lacks the prefix", error);
+            return defect(exchange, listing, "with an object whose \"name\" does not begin with the requested prefix",
+                          error);
         if (bytes < 0 || modified_ms < 0)
             return defect(exchange, listing, "with an object that lacks \"bytes\" or \"modified_ms\"", error);
         if (listing->only ? !strcmp(name, listing->only) : place_is_name(name))

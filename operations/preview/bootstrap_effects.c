@@ -30,8 +30,8 @@ static int add_commands(json_object *lines, bool follows, json_object *before, j
     return add_line(lines, input,
                     follows
                         ? "this command and the commands after it run before the services start"
-                        : "may not run on existing nodes: this provider only guarantees that the command runs on new "
-                          "nodes");
+                        : "the command may not run on existing nodes: this provider only guarantees that it runs on "
+                          "new nodes");
 }
 
 /* member: what names the things of the list. The effect is another one for those that begin with a specifier. */

@@ -94,7 +94,9 @@ static int explain_first_copy(json_object *line)
     const char *before = json_get_string(line, "before");
     if (!before || bundle_digest(before) || !bundle_digest(json_get_string(line, "after")))
         return 0;
-    return json_set_format(line, "text", "%s; a copy is kept from now on", json_get_string(line, "text"));
+    return json_set_format(line, "text",
+                           "%s; from now on, memories stores a copy instead of reading the path at each update",
+                           json_get_string(line, "text"));
 }
 
 int bundle_changes_add(memories_context *context, json_object *lines, bool *has_files)

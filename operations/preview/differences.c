@@ -86,10 +86,11 @@ static int add_line(json_object *lines, const char *input, struct version before
     AUTO_FREE char *change = describe_change(old_value, new_value);
     bool looks_alike = json_equal(old_value, new_value);
     bool is_secret = !json_equal(before.real, before.shown) || !json_equal(after.real, after.shown);
-    AUTO_FREE char *text = !change        ? NULL
-                           : !looks_alike ? text_format("%s: %s", input, change)
-                           : is_secret    ? text_format("%s: (secret, changed)", input)
-                                          : text_format("%s: changed after its first %d bytes", input, SHOWN_BYTES_MAX);
+    AUTO_FREE char *text =
+        !change        ? NULL
+        : !looks_alike ? text_format("%s: %s", input, change)
+        : is_secret    ? text_format("%s: (secret, changed)", input)
+                    : text_format("%s: the value changed, but its first %d bytes are the same", input, SHOWN_BYTES_MAX);
     json_object *line = text ? json_add_new_object(lines) : NULL;
     return FIRST_FAILURE(json_fill(line, JSON_TEXT("input", input), JSON_OPTIONAL_REF("before", old_value),
                                    JSON_OPTIONAL_REF("after", new_value)),

@@ -105,10 +105,10 @@ int action_order_renew(json_object *order, const struct plugin *topology, memori
     if (!actions)
         return MEMORIES_NO_MEMORY;
     if (!json_get(actions, name)) {
-        error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer has %s", topology->name, name);
+        error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer has the action %s", topology->name, name);
     } else if (settle(order, json_get(actions, name), 0, &problem) == MEMORIES_INVALID) {
-        error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer accepts the arguments of %s", topology->name,
-                  name);
+        error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer accepts the arguments of the action %s",
+                  topology->name, name);
         error_cause(error, "%s", problem->message);
     } else {
         return problem ? error_move(error, STEAL(problem)) : 0;

@@ -94,7 +94,7 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
         int failed = run_engine(session, nodes, &problem);
         if (failed == MEMORIES_CAPACITY && problem->is_from_creation && choose_elsewhere(session)) {
             session_say(session, MEMORIES_EVENT_PHASE, "place",
-                        "retrying in another location for the resources that found no capacity");
+                        "some resources could not be created for lack of capacity; retrying in another location");
             continue;
         }
         if (!failed || !problem->is_from_gate || !may_revive)

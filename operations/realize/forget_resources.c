@@ -163,7 +163,7 @@ static char *describe(const struct session *session, json_object *resource, cons
     struct buffer text = { 0 };
     buffer_printf(&text, "%s (", resource_key(resource));
     add_identity(&text, resource);
-    buffer_printf(&text, ") was removed from the record, but not deleted: %s. ", reason);
+    buffer_printf(&text, ") is no longer tracked by memories, but was not deleted: %s. ", reason);
     if (secrets)
         add_contents(&text, session, secrets);
     buffer_printf(&text,

@@ -70,9 +70,10 @@ static void tell_failure(struct session *session, bool stopped, const memories_e
     const char *where = memories_error_where(problem), *cause = memories_error_cause(problem);
     const char *hint = memories_error_hint(problem);
     AUTO_FREE char *again =
-        stopped
-            ? text_format("removing the secrets is retried the next time %s is started and then stopped", session->id)
-            : text_format("try again with: memories resume %s", session->id);
+        stopped ? text_format("memories will try again to remove the secrets the next time that %s is started and then "
+                              "stopped",
+                              session->id)
+                : text_format("try again with: memories resume %s", session->id);
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
                    "%s%sanyone who may view machines on %s can still read the nodes' keys and passwords, which could "
                    "not be removed from the user data: %s%s%s; %s%s%s",

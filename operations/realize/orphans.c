@@ -443,7 +443,7 @@ static int retire(struct session *session, json_object *node, const char *addres
                             &operation, 1, &answer, error);
     if (failed || answer.error)
         return failed ? failed : error_move(error, STEAL(answer.error));
-    session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "the previous %s at %s is %s", key, address,
+    session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "the abandoned machine %s at %s is %s", key, address,
                    deletes ? "deleted with its data" : "stopped, and keeps its data");
     return 0;
 }

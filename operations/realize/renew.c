@@ -53,7 +53,7 @@ static int distribute_round(struct session *session, memories_error **error)
 {
     session_say(session, MEMORIES_EVENT_PHASE, "rotate",
                 secrets_rotation(session->secrets) == ROTATION_SIGN
-                    ? "all nodes get certificates from the new certificate authority"
+                    ? "giving all nodes certificates from the new certificate authority"
                     : "the old certificate authority is no longer trusted");
     int failed = FIRST_FAILURE(session_prepare_secrets(session, error), create_all(session, error),
                                session_certify_gateways(session, error), session_converge(session, error));

@@ -34,7 +34,8 @@ static size_t warn_of_unseen(struct session *session, json_object *resources)
             continue;
         count++;
         session_printf(session, MEMORIES_EVENT_WARNING, "update",
-                       "%s is down or unreachable; this update changes no node, so it does not wait for that node",
+                       "%s is down or unreachable; the update does not wait for it, because the update changes no "
+                       "nodes",
                        resource_node(node));
     }
     return count;

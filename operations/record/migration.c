@@ -71,7 +71,7 @@ static int refuse_retired(json_object *record, memories_error **error)
     else if (backup)
         error_hint(error, "to read its data, run: memories deploy --from %s --name NEW", backup);
     else
-        error_hint(error, "delete it when you no longer need its data: memories delete %s", id);
+        error_hint(error, "delete the old deployment when you no longer need its data: memories delete %s", id);
     return MEMORIES_CONFLICT;
 }
 
@@ -87,6 +87,7 @@ int migration_refuse_work(json_object *record, memories_error **error)
 
     const char *id = record_id(record);
     error_set(error, MEMORIES_CONFLICT, "the migration of %s is not finished", id);
-    error_hint(error, "finish it with: memories resume %s; or roll back with: memories migrate %s --undo", id, id);
+    error_hint(error, "finish the migration with: memories resume %s; or roll back with: memories migrate %s --undo",
+               id, id);
     return MEMORIES_CONFLICT;
 }

@@ -92,8 +92,8 @@ int pending_refuse_moving(json_object *record, memories_error **error)
     error_set(error, MEMORIES_CONFLICT, "the %s of %s is not finished", verb, id);
     error_where(error, "%s", json_get_string(mark, "address"));
     if (text_equals(verb, "push"))
-        error_hint(error, "finish the push, using the shared state at this address: memories state push %s", id);
+        error_hint(error, "finish pushing the deployment to that shared state: memories state push %s", id);
     else
-        error_hint(error, "finish the pull, using the shared state at this address: memories state pull %s", id);
+        error_hint(error, "finish pulling the deployment from that shared state: memories state pull %s", id);
     return MEMORIES_CONFLICT;
 }

@@ -186,7 +186,8 @@ static int add_variables(struct environment *environment, json_object *given, me
             return error_move(error, STEAL(problem));
         if (!is_variable(name) || (json && !whole))
             return error_set(error, MEMORIES_INTERNAL,
-                             "topology %s: its environment contains %s=%s, which docs/sdk/documents.md does not define",
+                             "topology %s: its environment document contains %s=%s, but docs/sdk/documents.md does not "
+                             "allow that variable name or value",
                              environment->session->topology->name, name, value ? value : "");
         if (json_set_string(environment->variables, name, environment->lacks_token ? NULL : whole))
             return error_no_memory(error);

@@ -75,11 +75,13 @@ json_object *kept_advice(const struct session *session, json_object *spec, json_
             continue;
         AUTO_FREE char *move = targets ? describe_move(entry, targets) : NULL;
         AUTO_FREE char *line =
-            move ? text_format("%s is kept, because %s: %s; then `memories update %s` releases the address", address,
-                               json_get_bool(entry, "unknown", false)
-                                   ? "the DNS lookup failed, so a record may still point to it"
-                                   : "a DNS record points to it",
-                               move, session->id)
+            move ? text_format(
+                       "the IP address %s is kept, because %s: %s; then `memories update %s` releases the address",
+                       address,
+                       json_get_bool(entry, "unknown", false)
+                           ? "the DNS lookup failed, so a record may still point to the address"
+                           : "a DNS record points to it",
+                       move, session->id)
                  : NULL;
         if (!line || json_add_string(lines, line))
             return NULL;

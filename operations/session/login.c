@@ -97,8 +97,8 @@ static int ask_slot(struct session *session, const char *name, json_object *requ
     if (failed)
         return failed;
     if (!json_get_array(*answer, "command"))
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: %s returned no command", session->provider->name,
-                         name);
+        return error_set(error, MEMORIES_INTERNAL, "provider %s: the callback `%s` returned no command",
+                         session->provider->name, name);
     LOCK_SCOPE(&schema_lock);
     return document_check(schema_enter, *answer, session->provider, name, error);
 }

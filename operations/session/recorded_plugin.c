@@ -57,7 +57,9 @@ static void explain_failure(memories_context *context, json_object *record, uint
         error_set(error, problem->code, "%s, which is missing", need);
         error_cause(error, "there is no %s \"%s\" in %s", plugin_kind_name(kind), name_of(record, kind),
                     search_path_or_default(context->plugin_path));
-        error_hint(error, "put the plugin there, or add its directory to MEMORIES_PLUGIN_PATH%s%s",
+        error_hint(error,
+                   "put the plugin into one of the searched directories, or add the plugin's directory to "
+                   "MEMORIES_PLUGIN_PATH%s%s",
                    problem->hint ? "; " : "", problem->hint ?: "");
     }
 

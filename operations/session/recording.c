@@ -108,7 +108,7 @@ int session_require_running(struct session *session, memories_error **error)
         return 0;
 
     error_set(error, MEMORIES_CONFLICT, "%s is stopped", session->id);
-    error_hint(error, "start it first: memories start %s", session->id);
+    error_hint(error, "start the deployment first: memories start %s", session->id);
     return MEMORIES_CONFLICT;
 }
 

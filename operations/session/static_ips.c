@@ -76,7 +76,8 @@ int static_ips_check(struct session *session, json_object *holders, memories_err
         const char *output = output_of(types, holder);
         if (resource_state(holder) != RESOURCE_READY || json_get_string(resource_outputs(holder), output))
             continue;
-        error_set(error, MEMORIES_INTERNAL, "%s has no output \"%s\" with the address of %s",
+        error_set(error, MEMORIES_INTERNAL,
+                  "the resource %s lacks the output \"%s\", which should contain the address of %s",
                   json_object_get_string(key), output, node);
         error_hint(error, "this is a defect of the provider %s; see `static_address` in docs/sdk/documents.md",
                    session->provider->name);

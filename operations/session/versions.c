@@ -130,7 +130,7 @@ int versions_note_programs(struct session *session, memories_error **error)
     if (software_is_older(json_object_get_string(programs), SHIPPED_VERSION))
         session_printf(session, MEMORIES_EVENT_WARNING, "ship",
                        "the nodes get the setup or programs of memories " SHIPPED_VERSION
-                       ": machines with an earlier release can no longer change %s",
+                       ": computers with an earlier release of memories can no longer change %s",
                        session->id);
     return write_to_file(session, error);
 }

@@ -94,7 +94,7 @@ static int report_gone(const struct session *session, json_object *machine, memo
 {
     error_set(error, MEMORIES_FAILED, "%s of %s went down while the command waited for it",
               engine_node_of(session->provider, machine), session->id);
-    error_cause(error, "the provider %s reports its machine as %s", session->provider->name,
+    error_cause(error, "the provider %s reports the node's machine as %s", session->provider->name,
                 resource_state_name(machine));
     error_deployment_hint(error, "check the status with: memories status %s; continue with: memories %s %s",
                           session->id, resource_is_lost_or_broken(machine) ? "heal" : "resume", session->id);

@@ -232,8 +232,10 @@ static int sweep_file(const struct cache_file *file, void *data)
     } else if (*id ? team_has_ended(state->team, file->log.mark) : is_old(file->path)) {
         unlink(file->path);
     } else if (*id && !is_same && is_old(file->path)) {
-        state_warn(state, id, "the log of %s is no longer in %s, although no deletion was recorded", id,
-                   place_address(state->place));
+        state_warn(state, id,
+                   "the change log of %s is no longer in the shared state at %s, although no deletion was "
+                   "recorded for that deployment",
+                   id, place_address(state->place));
         cache_set_aside(state, &file->log, NULL);
     }
     return 0;

@@ -176,9 +176,7 @@ int draft_commit(struct replica *replica, memories_error **error)
 
 static int refuse_busy(const struct replica *replica, const char *who, memories_error **error)
 {
-    error_set(error, MEMORIES_BUSY,
-              "the changes that this machine made to %s from its cache can't be uploaded to %s "
-              "yet",
+    error_set(error, MEMORIES_BUSY, "this machine's changes to %s (made with --from-cache) can't be uploaded to %s yet",
               replica->log.id, place_address(replica->state->place));
     error_cause(error, "%s is still working on the deployment", who);
     error_hint(error, "try again when that operation has finished");
@@ -240,7 +238,7 @@ int draft_send(struct replica *replica, memories_error **error)
     if (failed)
         return failed;
     state_warn(replica->state, replica->log.id,
-               "the changes that this machine made to %s from its cache are now uploaded to %s", replica->log.id,
+               "this machine's changes to %s (made with --from-cache) are now uploaded to %s", replica->log.id,
                place_address(replica->state->place));
     return unlink(path) ? error_set_errno(error, errno, "can't remove %s", path) : 0;
 }

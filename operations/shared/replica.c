@@ -122,8 +122,8 @@ int replica_rows_of(const struct replica *replica, const struct log_entry *entry
         return 0;
     }
     error_set(error, MEMORIES_UNSUPPORTED,
-              "entry %lld of %s has format %d; this version of memories supports formats up to "
-              "%d",
+              "entry %lld in the change log of %s has format %d; this version of memories supports formats "
+              "up to %d",
               (long long)entry->position.number, replica->log.id, format, REPLICA_FORMAT);
     error_where(error, "%s", place_address(replica->state->place));
     error_hint(error, "a newer version of memories wrote this entry: use that version");
@@ -140,7 +140,7 @@ static int check_snapshot(struct replica *replica, struct log_payload rows, int6
     if (!found.record || summary_follows(&found, &seen))
         return 0;
     return object_set_back(replica->state->place, layout_record(&replica->log, number, LAYOUT_SNAPSHOT).text,
-                           "lacks changes that were made earlier, which this machine has already read", error);
+                           "lacks changes that this machine has already read from the shared state", error);
 }
 
 static int apply_entry(struct replica *replica, const struct log_entry *entry, memories_error **error)
@@ -251,7 +251,7 @@ void replica_tell_trouble(struct replica *replica)
     AUTO_FREE char *reason = is_silent ? NULL : error_reason(replica->trouble);
     if (reason)
         state_warn(state, id, "%s%s%s", reason, hint ? "; " : "", hint ? hint : "");
-    state_warn(state, id, "%s can't be %s: using the state of %s as of %s, from this machine's cache%s",
+    state_warn(state, id, "%s can't be %s, so this command uses the state of %s as of %s, from this machine's cache%s",
                place_address(state->place), is_silent ? "reached" : "used", id, seen,
                replica->draft.length ? ", with changes that are not uploaded yet" : "");
 }

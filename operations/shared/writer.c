@@ -179,7 +179,7 @@ static int read_notes(struct replica *replica, struct place_limits limits, memor
     struct rows_lease lease;
     int failed = FIRST_FAILURE(replica_catch_up(replica, limits, error), rows_lease(replica->store, &lease, error));
     if (!failed && (!lease.has_record || lease.fence != replica->fence))
-        failed = error_set(error, MEMORIES_BUSY, "another process has taken over");
+        failed = error_set(error, MEMORIES_BUSY, "another process has taken over the operation");
     return failed;
 }
 

@@ -186,8 +186,8 @@ static const char *find_excuse(struct session *session, json_object *port,
     if (!site)
         return NULL;
     if (json_get_bool(port, "indirect", false))
-        return "the site works on its host, but does not respond to this machine, which reaches the host by "
-               "a different route than visitors do";
+        return "the site works on its host, but does not respond to this machine; visitors use a different "
+               "network route, and may not be affected";
     if (response->status || json_get(port, "second")) /* the name would lead to that server, or to the first address */
         return NULL;
     AUTO_SITE_PROBE struct site_probe probe = { .session = session };
@@ -226,8 +226,8 @@ static int add_check(struct session *session, json_object *checks, json_object *
     const char *unchecked =
         failures ? find_excuse(session, port, &responses[first]) : json_get_string(port, "unchecked");
     if (!failures && !unchecked && !json_get(port, "site") && json_get_bool(port, "indirect", false))
-        unchecked = "the service works on its host, but this machine reaches the host by a different route than "
-                    "clients do";
+        unchecked = "the service works on its host, but this machine can't test the clients' access, because it "
+                    "uses a different network route than they do";
     AUTO_FREE char *endpoint =
                        balancer_endpoint(NULL, sampled_host(port, first, size), (int)json_get_int(port, "port", 0)),
                    *message = NULL;

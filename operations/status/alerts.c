@@ -16,8 +16,8 @@ static char *describe(json_object *raised)
         return text_format("disk space of %s: %s", node, json_get_string(raised, "message"));
     bool is_share = type && (!strcmp(type, "cpu") || !strcmp(type, "memory"));
     const char *unit = is_share ? "%" : "bytes per second";
-    return text_format("%s of %s was at %.1f %s over %lld s, above %.10g %s", type ? type : "a value",
-                       node ? node : "a node", json_get_double(raised, "value"), unit,
+    return text_format("%s of %s was at %.1f %s over %lld s, above the alert threshold of %.10g %s",
+                       type ? type : "a value", node ? node : "a node", json_get_double(raised, "value"), unit,
                        (long long)json_get_int(raised, "duration_s", 0), json_get_double(raised, "threshold"), unit);
 }
 

@@ -34,7 +34,8 @@ static size_t append_reasons(struct buffer *text, json_object *nodes)
         if (!strcmp(json_get_string(program, "restart_due"), "node"))
             buffer_add(text, "(an update needs a reboot)");
         else
-            buffer_printf(text, "(%s still runs from files that were replaced)", json_get_string(program, "name"));
+            buffer_printf(text, "(%s has not been restarted since its executable or a library was replaced)",
+                          json_get_string(program, "name"));
     }
     return count;
 }

@@ -75,7 +75,8 @@ static int take_silence(json_object *entry, const struct memories_http_response 
                        : response->error_code == MEMORIES_TIMEOUT ? "filtered"
                                                                   : "closed";
     return json_set_string(entry, "check_port", port) ||
-           json_set_string(entry, "message", response->status ? "another program is using its port" : response->error);
+           json_set_string(entry, "message",
+                           response->status ? "another program is using the gateway's port" : response->error);
 }
 
 static int take_answer(json_object *entry, const struct memories_http_response *response)
@@ -129,8 +130,8 @@ char *gateway_fault(json_object *entry)
         if (!json_get_int(route, "targets", 0) || json_get_int(route, "working", 0))
             continue;
         const char *site = json_get_string(route, "site");
-        return site ? text_format("no program passes the health check of %s at the gateway of %s", site, node)
-                    : text_format("no program passes the health check of port %d at the gateway of %s",
+        return site ? text_format("no backend of the site %s passes its health check at the gateway of %s", site, node)
+                    : text_format("no backend for port %d passes its health check at the gateway of %s",
                                   (int)json_get_int(route, "port", 0), node);
     }
     return NULL;

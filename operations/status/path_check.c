@@ -55,10 +55,11 @@ int path_check(struct session *session, json_object *resources, json_object *pro
         if (!problem && !json_get_bool(json_find(json_get(inside, "members"), "name", name), "healthy", false))
             continue;
         AUTO_FREE char *why =
-            problem ? text_format("%s can't be checked by logging in: %s", name, problem)
-                    : text_format("%s passes its health check on the node, so a firewall is blocking this machine "
-                                  "(%s)",
-                                  name, advice);
+            problem
+                ? text_format("%s can't be checked by logging in: %s", name, problem)
+                : text_format("%s passes its health check when checked from the node itself, so a firewall is blocking "
+                              "this machine (%s)",
+                              name, advice);
         failed = json_set_bool(json_get(suspects, name), "path_fault", true) ||
                  verdict_report(status, PART_NODE, CONDITION_UNKNOWN, why);
     }

@@ -31,7 +31,8 @@ static char *absence_warning(const struct session *session, json_object *record)
 
     struct buffer warning = { 0 };
     json_each_string(keys, key)
-        buffer_printf(&warning, "%s`%s`", warning.length ? ", " : "no agent is running to act on ", key);
+        buffer_printf(&warning, "%s`%s`", warning.length ? ", " : "no agent is running, but the agent is needed for ",
+                      key);
     buffer_printf(&warning, "; %s", is_omitted ? omission.problem : "start the agent with: memories agent --install");
     return buffer_take(&warning);
 }

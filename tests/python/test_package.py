@@ -778,7 +778,7 @@ except MemoriesError as error:
         with self.assertLogs("memories", "WARNING") as logged:
             made = caretaker.deploy("standalone", "local", config, secrets={"a": "val%fue\n"})["id"]
         self.addCleanup(caretaker.delete_deployment, made, wait=True)
-        self.assertIn("no agent is running to act on `backup`", "".join(logged.output))
+        self.assertIn("no agent is running, but the agent is needed for `backup`", "".join(logged.output))
         self.assertEqual(caretaker.state_dir, os.environ["MEMORIES_STATE_DIR"])
         self.assertEqual(
             caretaker.get_care(made)["backup"],

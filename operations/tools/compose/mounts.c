@@ -174,7 +174,7 @@ static void carry_directory(const struct mount *mount, const char *written, cons
         import_note(import, mount->key,
                     "if the service stores data in that directory, use a volume instead of these "
                     "files",
-                    "the files in %s are imported individually, and are read-only", source);
+                    "each file in %s is imported as a separate, read-only file", source);
     }
 }
 
@@ -267,7 +267,9 @@ static void carry_grant(const struct mount *mount, json_object *entry, const cha
     const char *target = import_take_text(import, entry, "target");
     json_object *definition = name ? json_get_object(json_get(import->root, kind), name) : NULL;
     if (!definition) {
-        import_note_wrong(import, mount->key, import_format(import, "the name of one of the Compose file's %s", kind));
+        import_note_wrong(
+            import, mount->key,
+            import_format(import, "a name that is defined in the Compose file's top-level `%s` section", kind));
         return;
     }
     json_object *file = strcmp(kind, "secrets") ? add_config(mount, definition, target ? target : name)

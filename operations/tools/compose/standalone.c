@@ -22,7 +22,7 @@ static const struct advice advices[] = {
       "write the host's IP address into the service's settings, instead of a custom host name; to "
       "reach the node itself, use the name host.containers.internal" },
     { "replicas scale mode placement constraints preferences endpoint_mode",
-      "each service has one instance, on the single node",
+      "each service runs as one instance, on the deployment's only node",
       "to run a second instance, copy the service under another name, or import the file for the topology swarmed" },
     { "restart restart_policy",
       "a service is only restarted when it exits, and restart limits and delays can't be "
@@ -41,7 +41,7 @@ static const struct advice advices[] = {
     { "tmpfs",
       "files that a container writes outside of volumes are stored on the node's disk until the container "
       "stops",
-      "check whether the service's user may write to that path" },
+      "check whether the service's user may write to the path that `tmpfs` lists" },
     { "init", "the image's entry point is the container's first process",
       "if the program needs an init process, put an init program from the image at the beginning "
       "of `entrypoint`" },

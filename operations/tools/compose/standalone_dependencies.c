@@ -42,7 +42,7 @@ static const char *find_obstacle(const struct import_service *service, const str
                                  json_object *finished)
 {
     if (!other)
-        return "the service that it depends on does not exist";
+        return "the dependency is not an existing service";
     if (!json_get_bool(finished, other->name, true))
         return "the services would wait for each other";
     if (json_count(json_get(service->to, "depends_on")) >= DEPENDENCIES_MAX)

@@ -147,7 +147,8 @@ static void settle_image(struct import_service *service, const struct import_ser
 
     if (builder && json_get(service->to, "build"))
         import_note(import, build_key(service), BUILD_IT_YOURSELF,
-                    "not imported: the node builds only one image, which is the image of %s", builder->key);
+                    "not imported: the node can build only one image, and already builds the image of %s",
+                    builder->key);
     if (!json_get(service->to, "image"))
         container_set_placeholder(service);
 }

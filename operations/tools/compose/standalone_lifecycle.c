@@ -80,8 +80,8 @@ static void note_difference(const struct import_service *service, const struct i
     import_note(import, import_format(import, "%s.%s", service->key, name),
                 import_format(import, "if the `release` command needs this setting, add the setting to the service %s",
                               owner_name),
-                "not imported: the `release` command runs with the settings of the service %s, where this "
-                "setting is different",
+                "not imported: the `release` command runs with the settings of the service %s, which has a "
+                "different value for this key",
                 owner_name);
 }
 

@@ -40,16 +40,16 @@ bool standalone_add_port(struct import_service *service, const struct import_por
     if (json_count(json_get(service->to, "ports")) >= PUBLISHED_MAX ||
         json_object_object_length(import->published) >= ALL_PUBLISHED_MAX) {
         import_note(import, port->key, "configure the program to use fewer ports",
-                    "ports from %lld on are not imported: a service can publish at most %d ports, and all services "
-                    "together %d",
+                    "port %lld and later ports are not imported: one service can publish at most %d ports, and "
+                    "all services together at most %d",
                     (long long)port->published, PUBLISHED_MAX, ALL_PUBLISHED_MAX);
         return false;
     }
 
     if (!port->is_local && is_among(port->target, STORE_PORTS))
         import_note(import, port->key,
-                    "other services can reach the port even if it is not published: remove the port from the key "
-                    "`publish`, or prefix it with 127.0.0.1:",
+                    "remove the port from the key `publish`, or prefix it with \"127.0.0.1:\"; other services "
+                    "can reach the port even if it is not published",
                     "the port of a database or cache is publicly accessible");
 
     json_object *entry = import_append(import, service->to, "ports");

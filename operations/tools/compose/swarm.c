@@ -5,7 +5,8 @@
 
 static const struct advice advices[] = {
     { "depends_on", "all services start at the same time",
-      "a task that exits is restarted; give a slow service more time with health.start_period_s" },
+      "a service that exits because its dependency is not ready is restarted; give a slow service "
+      "more time with health.start_period_s" },
     { "restart restart_policy", "a task that exits is always restarted",
       "if a service should run only once, remove it, and run its command with `memories exec`" },
     { "networks network_mode", "all services share one network, and can only be reached by their service names",
@@ -19,7 +20,8 @@ static const struct advice advices[] = {
       "if a program needs more privileges, deploy it separately, as a workload with the topology "
       "`standalone`" },
     { "ulimits shm_size tmpfs pids pids_limit memswap_limit mem_swappiness cpu_shares cpuset oom_score_adj",
-      "only CPUs and memory can be limited; a container has 65536 open files, and 64 MB in /dev/shm",
+      "only CPU and memory limits can be set; each container can have 65536 open files, and 64 MB "
+      "in /dev/shm",
       "check whether the program works with these limits" },
     { "init", "the image's entry point is the first process of a task",
       "if the program needs an init process, start the image's entry point with an init program" },

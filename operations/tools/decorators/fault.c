@@ -85,7 +85,7 @@ static void lose_answers(struct memories_call *call)
 static int32_t fail_call(const struct fault_request *request, struct memories_call *call)
 {
     AUTO_FREE char *message =
-        text_format("%s number %lu of %s %s was made to fail (%s)", request->slot, request->number,
+        text_format("the callback %s (call number %lu) of %s %s was made to fail (%s)", request->slot, request->number,
                     plugin_kind_name(call->plugin->kind), call->plugin->name, memories_code_name(request->code));
     AUTO_FREE char *hint =
         text_format("this failure was injected on purpose, because the fault %s was requested", request->text);

@@ -83,8 +83,9 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
         bool is_secret =
             variables_sounds_secret(project, name) && !rules_match(project, value, "^(yes|no|true|false)$");
         if (!*value && json_get(variable, "missing") && rules_match(project, name, "_(USER|USERNAME|DB|DATABASE)$"))
-            topics_add(project, TOPIC_REQUIRED, carrier->compose->file, name,
-                       project_format(project, "for the service %s; the application needs the same value", label));
+            topics_add(
+                project, TOPIC_REQUIRED, carrier->compose->file, name,
+                project_format(project, "needed by the service %s; the application must use the same value", label));
         if ((json_get(variable, "is_example") && !is_for_image(project, name, image)) || (!is_secret && !*value))
             continue;
 
@@ -221,8 +222,8 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     else if (!rules_hold(project,
                          project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", label)))
         project_ask(project, file,
-                    "no variable points to %s; make sure that the application connects to that service at the "
-                    "host name %s",
+                    "no environment variable refers to the service %s; make sure that the application connects "
+                    "to that service at the host name %s",
                     name, label);
 }
 

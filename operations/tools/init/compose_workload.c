@@ -176,7 +176,9 @@ void carrier_ask_for_rest(const struct carrier *carrier, const char *name, json_
     const char *file = composition_env_file(project, compose, service);
     if (file && (!compose->example || json_count(json_get(service, "env_file")) > 1))
         project_ask(project, compose->file,
-                    "`env_file` of %s is not read; add the variables of %s to its `environment`", name, file);
+                    "the key `env_file` of the service %s is not read; add the variables from %s to the "
+                    "service's `environment`",
+                    name, file);
 }
 
 /* ---- Services of other images ---- */
@@ -267,8 +269,8 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
             continue;
         if (variables_sounds_secret(project, key) || strchr(text, '@'))
             project_ask(project, carrier->compose->file,
-                        "the Compose service %s has its own value for the variable %s; add the variable "
-                        "to that service",
+                        "the Compose service %s has its own value for the variable %s, which may be secret and is "
+                        "not imported; add the variable to that service",
                         name, key);
         else
             project->no_memory |=

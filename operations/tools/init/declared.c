@@ -151,7 +151,7 @@ static const char *find_development_sign(struct project *project, const struct d
     if (declared->compose.is_for_development && !json_has_string(dockerfile->sources, ".") &&
         text_equals(declared->compose.dockerfile, dockerfile->file) &&
         !rules_match(project, syntax_join(project, dockerfile->sources, "\n", SIZE_MAX), "^(src|app)$"))
-        return project_format(project, "the image does not contain the source code, which %s mounts",
+        return project_format(project, "the image does not contain the source code, because %s mounts the code instead",
                               declared->compose.file);
     return NULL;
 }
@@ -336,7 +336,7 @@ void guess_declarations(struct project *project)
         project_fail(project,
                      "specify \"language\", \"image\", or the path of a Dockerfile or Compose file within the "
                      "application's directory",
-                     "\"%s\" is not a Dockerfile, or a Compose file with the application's service", use);
+                     "\"%s\" is neither a Dockerfile nor a Compose file that contains the application's service", use);
 
     project_state(project, "choice", file && !is_compose ? "dockerfile" : use);
     state_dockerfile(project, declared);

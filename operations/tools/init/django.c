@@ -63,7 +63,9 @@ static void add_extras(struct project *project)
         return;
     project_add_step(project, project_format(project, "python -m pip install -t " EXTRAS "%s", extras), EXTRAS);
     project_set_variable(project, "PYTHONPATH", "%p/" EXTRAS, "%p/" EXTRAS);
-    project_say(project, MANAGE, "for each version, `build` also installs packages that the requirements lack:%s",
+    project_say(project, MANAGE,
+                "each time a version is built, `build` also installs these packages, which the project's "
+                "requirements do not list:%s",
                 extras);
 }
 
@@ -74,8 +76,8 @@ static void add_static_files(struct project *project, const char *package)
     if (strstr(read_settings(project, package), "\nCOMPRESS_OFFLINE = True"))
         project_add_step(project, "python manage.py compress", NULL);
     project_say(project, MANAGE,
-                "`build` collects the static files; variables that the Django settings require need a value in the "
-                "build too");
+                "`build` collects the static files, so the environment variables that the Django settings "
+                "require must also be set during the build");
 }
 
 /* A version's directory is read-only. */
@@ -110,8 +112,8 @@ static void add_settings(struct project *project, const char *module)
                                       mark + strlen(MODULE_MARK));
     if (project_add_file(project, SETTINGS ".py", text))
         project_say(project, MANAGE,
-                    SETTINGS ".py overrides %s: no DEBUG (and so no welcome page), a random SECRET_KEY, and a new "
-                             "database and uploads that persist across updates",
+                    SETTINGS ".py overrides %s: it turns off DEBUG (and with it the welcome page), uses a random "
+                             "SECRET_KEY, and keeps a new database and the uploads across updates",
                     module);
     else
         project_say(project, SETTINGS ".py", "the existing file is used unchanged");

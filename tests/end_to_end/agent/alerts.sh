@@ -36,10 +36,10 @@ expect 0 memories deploy "$test_dir/other.yaml" --name other
 
 agent_clock 600
 agent_start --webhook-file "$test_dir/url"
-wait_until 20 has_told "[other] problem: disk of node1 was at 12.0 bytes per second over 300 s, above 11 bytes per second"
+wait_until 20 has_told "[other] problem: disk of node1 was at 12.0 bytes per second over 300 s, above the alert threshold of 11 bytes per second"
 wait_until 20 has_told "[other] problem: some alerts in monitoring.alerts can't be evaluated: a memory alert requires"
 expect 0 memories update other --set hardware.memory.ram=16
-wait_until 20 has_told "[other] problem: memory of node1 was at 75.0 % over 300 s, above 70 %"
+wait_until 20 has_told "[other] problem: memory of node1 was at 75.0 % over 300 s, above the alert threshold of 70 %"
 wait_until 20 notices_are all alerts/unwatched "begun over"
 expect 0 memories update other --set 'fake.load={}'
 wait_until 20 notices_are all alerts/disk/11/300 "begun over"

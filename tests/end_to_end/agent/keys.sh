@@ -66,7 +66,7 @@ equal "$(memories list --json)" '[]'
 
 # ---- Without an agent ----
 
-unattended='no agent is running to act on `backup`, `notify`; start the agent with: memories agent --install'
+unattended='no agent is running, but the agent is needed for `backup`, `notify`; start the agent with: memories agent --install'
 shows_no_secret memories deploy project/web.yaml "$@" --trace-plugin local --trace-plugin standalone
 contains "$err" "note: $unattended"
 expect 0 memories status web --exit-code
@@ -114,7 +114,7 @@ contains "$err" "apt-get reinstall memories,"
 
 expect 0 memories update web --set backup=null --set notify=null --set healing.after=1h
 expect 0 memories status web
-contains "$out" 'Warning: no agent is running to act on `healing`;'
+contains "$out" 'Warning: no agent is running, but the agent is needed for `healing`;'
 memories rollback web 2>&1 | lacks 'this update disables'
 expect 0 memories rollback web
 contains "$err" 'this update disables `backup`'

@@ -43,7 +43,7 @@ start
 # One incident for all nodes. Everybody gets it once, also who is named twice.
 raise 1
 wait_until 20 notices_are $web "$(key 1)" begun
-contains "$(cat "$inbox/$web")" "[web] problem: cpu of node1 was at 12.0 % over 300 s, above 1 %; the same alert was raised on 2 more nodes"
+contains "$(cat "$inbox/$web")" "[web] problem: cpu of node1 was at 12.0 % over 300 s, above the alert threshold of 1 %; the same alert was raised on 2 more nodes"
 agent_kill
 agent_env=--ignore-signal=CHLD # it still learns how its couriers have ended
 start

@@ -32,7 +32,7 @@ END
 expect 0 memories deploy app.yaml --name app
 nft 'add table ip cuts; add chain ip cuts output { type filter hook output priority -10; }; add rule ip cuts output tcp dport 8080 drop'
 expect 0 memories status app --json
-contains "$out" "passes its health check on the node, so a firewall is blocking this machine"
+contains "$out" "passes its health check when checked from the node itself, so a firewall is blocking this machine"
 
 agent_clock 60
 agent_start

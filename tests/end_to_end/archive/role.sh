@@ -95,7 +95,7 @@ cloud_shows $opening
 mark_as_working
 
 expect 0 "$cloud_program" update --no-wait node --set "backup.archive.role=$role" --set "$key=null"
-contains "$err" "the services previously had this identity"
+contains "$err" "the services previously used the archive's identity"
 has_role True
 cloud_hides $opening
 [ "$cloud" != aws ] || cloud_is 'state["instance"][0]["metadata"]["HttpPutResponseHopLimit"]' 1

@@ -14,7 +14,7 @@ full() { printf '{"action": "%s", "kind": "capacity", "zone": "us-west-2%s", "co
 
 aws_deploy 0 plain "$(full RunInstances a)"
 contains "$err" "us-west-2a currently has no capacity for t3.medium: InsufficientInstanceCapacity"
-contains "$err" "retrying in another location for the resources that found no capacity"
+contains "$err" "could not be created for lack of capacity; retrying in another location"
 contains "$err" "node node1: us-west-2a currently has no capacity for t3.medium: the node is placed in us-west-2b"
 aws_is "$zones" "['us-west-2b']"
 aws_is "$tokens == len(launches)" True

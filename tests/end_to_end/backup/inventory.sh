@@ -64,7 +64,7 @@ rm -r photos "$directory/.memories-omitted"
 echo "the loss of the kept paths is a fault, also beside other data"
 mv "$directory/.kept" kept
 expect 1 memories status a --exit-code
-contains "$out" "the files of workload.keep are gone"
+contains "$out" "the files listed under \`workload.keep\` are gone"
 expect 1 memories backup a third.backup
 contains "$err" "was emptied, so its backup does not overwrite"
 mv kept "$directory/.kept"

@@ -83,7 +83,7 @@ contains "$err" "config.network.load_balancer.ports[0].certificate: the site's c
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -days 3 \
     -keyout "$test_dir/key.pem" -out "$test_dir/chain.pem" 2>/dev/null
 expect 3 memories deploy "$file" --secret site="$test_dir/chain.pem"
-contains "$err" 'it contains no private key'
+contains "$err" 'the PEM text contains no private key'
 equal "$(memories list --json)" '[]'
 
 # The fake provider has no balancer. Its nodes run nothing, so nothing may wait for them, also not in the background.

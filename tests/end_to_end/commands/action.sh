@@ -181,7 +181,7 @@ last_event_is abandoned # with the data of the only node
 crash
 describe '{}'
 expect 1 memories resume one
-contains "$err" "no longer has switch"
+contains "$err" "no longer has the action switch"
 has_status running
 describe "$actions"
 
@@ -190,7 +190,7 @@ crash
 describe '{"switch": {"schema": {"properties": {"to": {}, "password": {}}}}}'
 : >"$ACTING/requests"
 expect 1 memories resume one
-contains "$err" "no longer accepts the arguments of switch"
+contains "$err" "no longer accepts the arguments of the action switch"
 test ! -s "$ACTING/requests"
 describe "$actions"
 crash

@@ -112,7 +112,7 @@ echo "$out" | lacks "memories delete"
 echo "a migration is not finished by a new deployment that is stopped"
 expect 0 memories stop shop
 expect 1 memories resume shop
-contains "$err" "start it first: memories start shop"
+contains "$err" "start the deployment first: memories start shop"
 expect 1 memories start shop
 expect 0 memories update shop swarm.yaml
 expect 0 memories resume shop

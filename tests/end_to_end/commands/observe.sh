@@ -65,13 +65,13 @@ done
 
 # Faults that are not: the words say who wanted it, and nothing is left.
 expect 1 memories deploy "$two" --name fault --fault provider-fake:create:2:denied
-contains "$err" 'create number 2 of provider fake was made to fail (denied)'
+contains "$err" 'create (call number 2) of provider fake was made to fail (denied)'
 contains "$err" 'the fault provider-fake:create:2:denied was requested'
 expect 4 memories show fault
 expect 1 memories deploy "$two" --fault fake:describe:1:failed
 contains "$err" "the plugin's description is invalid"
 expect 3 memories deploy "$two" --fault topology-fake:plan:1:invalid --fault fake:lower:9:failed
-contains "$err" 'plan number 1 of topology fake was made to fail (invalid)'
+contains "$err" 'plan (call number 1) of topology fake was made to fail (invalid)'
 
 # On a plugin that knows nothing of it: an answer of this machine is lost, and there is one node all the same.
 if [ -x "$builddir/server/memories-server" ]; then

@@ -70,7 +70,7 @@ refused '../empty.env:2: the value of KEY is empty' --secrets-file ../empty.env
 printf 'PEM=new\nhush\n' >../broken.env
 refused '../broken.env:2: this line is not of the form' --secrets-file ../broken.env
 echo 'OTHER=hush' >../other.env
-refused 'uses no entry of the file of secrets, which contains OTHER' --secrets-file ../other.env
+refused 'uses none of the entries in the secrets file: OTHER' --secrets-file ../other.env
 refused 'does not exist' --secrets-file KEY=hush
 equal "$(memories releases shop --json)" "$releases"
 

@@ -10,7 +10,7 @@ expect 1 memories heal three --node node2 --fault local:destroy:1:failed
 contains "$err" "--node node2 --forget"
 expect 0 memories heal three --node node2 --forget --fault local:destroy:1:failed
 contains "$out" "Forgotten, may still exist: node/node2"
-contains "$err" "was removed from the record, but not deleted"
+contains "$err" "is no longer tracked by memories, but was not deleted"
 contains "$err" "so that they reject the keys of the removed nodes"
 printf '%s\n' "$err" | lacks "restarting the unresponsive nodes"
 expect 0 memories status three

@@ -63,7 +63,7 @@ if [ "$nproc" -lt 4 ] || [ "$(id -u)" -ne 0 ]; then hardware="hardware.cpu.vcpus
 [ "$(uname -m)" = x86_64 ] || hardware="hardware.cpu.architecture $hardware"
 equal "$(notes custom-hardware)" "$hardware"
 equal "$(notes monitoring)" "instance_type logging.cloudwatch logging.retention_days region"
-contains "$(cat "$test_dir/monitoring.err")" 'note: no agent is running to act on `monitoring.alerts`'
+contains "$(cat "$test_dir/monitoring.err")" 'note: no agent is running, but the agent is needed for `monitoring.alerts`'
 machines="node_specs[*].machine_type node_specs[*].zone"
 equal "$(notes consensus)" "$machines"
 placed="network.project_id network.region network.subnets.private.region network.subnets.public.region"

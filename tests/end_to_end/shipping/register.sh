@@ -112,6 +112,6 @@ expect 0 memories update a a.yaml
 contains "$err" "or an upgrade: previous;"
 echo '!/previous' >app/.memoriesignore
 expect 0 memories plan a a.yaml
-echo "$err" | lacks "a recovery"
+echo "$err" | lacks "recovery or an upgrade"
 expect 0 memories logs a
 contains "$err" "before the recovery"

@@ -35,9 +35,9 @@ printf '\357\273\277' | cat - own.crt >root.pem
 expect 0 validate_root root.pem
 
 cat own.crt other.key >site.pem
-is_refused a.own.test "its private key does not match"
+is_refused a.own.test "the private key does not match"
 printf %s%s "$(cat own.crt)" "$(cat own.key)" >site.pem
-is_refused a.own.test "a line break is missing"
+is_refused a.own.test "lacks a line break"
 
 echo "as an editor of Windows saves it, with the key first"
 { printf '\357\273\277' && cat own.key own.crt; } | sed 's/$/\r/' >site.pem

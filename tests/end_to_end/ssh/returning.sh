@@ -60,7 +60,7 @@ expect 0 memories plan job job.yaml
 contains "$err" "memories heal $id --forget --allow-data-loss"
 runs_on 1
 expect 0 memories restart job
-contains "$err" "the previous node/node1 at 10.0.0.11 is stopped"
+contains "$err" "the abandoned machine node/node1 at 10.0.0.11 is stopped"
 rests_on 1
 runs_on 2
 expect 0 memories heal job --allow-data-loss

@@ -269,6 +269,6 @@ expect 0 memories delete secret
 # Alerts apply to the running program.
 pid=$(pgrep -f "http.server --bind $address")
 expect 0 memories update hangs --set 'monitoring={metrics: [memory_usage], alerts: [{type: memory, threshold: 0.0001, duration: 1}]}'
-is_alerted() { memories status hangs | finds '^Alert: memory of node1 was at .* % over 1 s, above 0.0001 %'; }
+is_alerted() { memories status hangs | finds '^Alert: memory of node1 was at .* % over 1 s, above the alert threshold of 0.0001 %'; }
 wait_until 30 is_alerted
 equal "$(pgrep -f "http.server --bind $address")" "$pid"

@@ -15,7 +15,7 @@ config:
   workload: {command: [python3, -m, http.server, --bind, "%a", "8080"], ports: [8080]}
 END
 expect 0 memories deploy one.yaml
-contains "$err" "no program passes the health check of port 8080"
+contains "$err" "no backend for port 8080 passes its health check"
 contains "$out" "Status: degraded"
 
 expect 0 memories exec one -- touch ready

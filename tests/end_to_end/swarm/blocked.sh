@@ -10,4 +10,4 @@ expect 0 memories deploy "$test_dir/swarm.yaml" --json
 id=$(pick 'd["deployment_id"]' "$out")
 nsenter --net -t "$(engine_pid manager-1)" iptables -I INPUT ! -i lo -p tcp --dport 2377 -j DROP
 expect 1 memories update "$id" --set swarm.worker_nodes=2 --no-rollback --timeout 300
-contains "$err" "memories: port 2377 of manager-1 is blocked: manager-1 listens there, but no connection from worker-"
+contains "$err" "memories: port 2377 of manager-1 is blocked: manager-1 listens on that port, but no connection from worker-"

@@ -71,7 +71,7 @@ holds 'not d.get("warnings")' status || fail "a warning without a reason: $(stat
 # shellcheck disable=SC2016 # for the shell there
 on_worker sh -c 'libc=$(realpath /usr/lib/*/libc.so.6) && cp -p "$libc" "$libc.new" && mv "$libc.new" "$libc"'
 expect 0 memories status $id --exit-code
-contains "$out" "Warning: a restart is required on worker-1 (dockerd still runs from files that were replaced); run: memories restart"
+contains "$out" "Warning: a restart is required on worker-1 (dockerd has not been restarted since its executable or a library was replaced); run: memories restart"
 memories exec $id --node manager-1 -- touch /run/reboot-required
 contains "$(memories status $id)" "a restart is required on manager-1 (an update needs a reboot), worker-1 (dockerd"
 

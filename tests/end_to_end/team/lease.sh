@@ -86,7 +86,7 @@ holder_has_lost
 contains "$(cat "$test_dir/holder")" "memories resume"
 aws_steer faults '[]'
 expect 0 env MEMORIES_STATE_LEASE_S=4 memories show shop
-contains "$err" "s3://bucket/team can't be reached: using the state of"
+contains "$err" "s3://bucket/team can't be reached, so this command uses the state of"
 expect 1 env MEMORIES_STATE_LEASE_S=4 memories delete shop
 aws_is 'len(state["instance"])' 1
 wait_until 60 grep -q "can't be reached" "$test_dir/events"

@@ -58,7 +58,7 @@ bucket_set '{"away": false}'
 echo "the team gets that work, behind a backup that it has made meanwhile"
 expect 0 job backup site job.backup
 expect 0 memories list
-contains "$err" "from its cache are now uploaded to $place"
+contains "$err" "(made with --from-cache) are now uploaded to $place"
 job releases site | finds '^3 (current)'
 equal "$(job events site --last 1000 | matching -c 'from cache')" 3
 

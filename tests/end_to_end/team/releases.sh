@@ -41,7 +41,7 @@ expect 0 bob deploy --name notes notes.yaml
 expect 0 ann status notes
 expect 0 bob update notes
 expect 0 ann update notes
-contains "$err" "machines with an earlier release can no longer change"
+contains "$err" "computers with an earlier release of memories can no longer change"
 for command in update heal restart rotate; do bob_is_refused $command notes; done
 expect 0 bob update notes --allow-downgrade
 expect 0 bob heal notes

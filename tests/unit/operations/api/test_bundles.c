@@ -297,7 +297,8 @@ START_TEST(a_path_that_an_earlier_version_has_recorded_is_kept_by_the_next_updat
     store_close(store);
     AUTO_CONFIG memories_config *config = memories_config_recorded(NULL);
     AUTO_JSON json_object *plan = plan_of(config);
-    ck_assert_ptr_nonnull(strstr(json_get_string(first_change(plan), "text"), "; a copy is kept from now on"));
+    ck_assert_ptr_nonnull(strstr(json_get_string(first_change(plan), "text"),
+                                 "; from now on, memories stores a copy instead of reading the path at each update"));
     update_with(config);
     expect_recorded("main.py", "one");
 }

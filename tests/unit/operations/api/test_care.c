@@ -158,7 +158,8 @@ static bool status_warns(void)
 {
     memories_cluster_status *status = memories_status(context, "one", NULL);
     ck_assert_ptr_nonnull(status);
-    bool warns = strstr(memories_cluster_status_json(status), "no agent is running to act on `healing`;");
+    bool warns =
+        strstr(memories_cluster_status_json(status), "no agent is running, but the agent is needed for `healing`;");
     memories_cluster_status_free(status);
     return warns;
 }

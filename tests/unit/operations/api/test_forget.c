@@ -85,7 +85,7 @@ START_TEST(all_else_is_deleted)
     HAS(json_get_string(json_at(forgotten, 0), "reason"), silences[_i].reason);
     ck_assert_uint_eq(count_objects(), 1);
     AUTO_FREE char *trail = memories_audit(context, api_id(), NULL);
-    HAS(trail, "was removed from the record, but not deleted");
+    HAS(trail, "is no longer tracked by memories, but was not deleted");
 }
 END_TEST
 

@@ -97,8 +97,7 @@ START_TEST(who_is_named_is_made_anew)
     ck_assert_str_ne(api_instance("node1"), first);
     ck_assert_str_eq(api_instance("node2"), second);
     /* They come after those that were there. */
-    ck_assert_str_eq(api_joined(),
-                     "{\"node1\":[\"node2\",\"node1\"],\"node3\":[\"node2\",\"node1\",\"node3\"]}");
+    ck_assert_str_eq(api_joined(), "{\"node1\":[\"node2\",\"node1\"],\"node3\":[\"node2\",\"node1\",\"node3\"]}");
 }
 END_TEST
 
@@ -152,8 +151,9 @@ START_TEST(a_new_cluster_is_forced_by_name)
     api_lose("node1");
     expect_healed(NULL, "node2");
     const char *events = api_events();
-    ck_assert_msg(strstr(events, "release: heal: node1 node3 of node1 node2 node3 witness1 witness2, node2 begins anew\n"),
-                  "%s", events);
+    ck_assert_msg(
+        strstr(events, "release: heal: node1 node3 of node1 node2 node3 witness1 witness2, node2 begins anew\n"), "%s",
+        events);
     ck_assert_str_eq(api_nodes(), "node1 node2 node3 witness1 witness2");
     ck_assert_str_eq(api_instance("node2"), survivor);
     ck_assert_str_eq(api_instance("witness1"), witness);
@@ -169,7 +169,7 @@ START_TEST(what_is_off_is_switched_on)
     api_deploy("{fake_nodes: 2}");
     memories_deployment_free(memories_stop(context, "one", 0, NULL));
     AUTO_FREE char *message = text_format("%s is stopped", api_id());
-    AUTO_FREE char *hint = text_format("start it first: memories start %s", api_id());
+    AUTO_FREE char *hint = text_format("start the deployment first: memories start %s", api_id());
     memories_error *error = NULL;
     memories_deployment *healed = heal(NULL, NULL, &error);
     api_expect_error(healed, error, MEMORIES_CONFLICT, message, hint);

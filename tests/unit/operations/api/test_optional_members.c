@@ -80,7 +80,7 @@ START_TEST(a_reserved_address_that_is_not_told_is_a_defect)
 {
     describe_addresses("{\"static_address\": {\"output\": \"floating_ip\"}}", "{}");
     AUTO_ERROR memories_error *error = refused_deployment("{fake_certificates: true, fake: {address_output: ip}}");
-    expect_defect(error, "address/node1 has no output \"floating_ip\"");
+    expect_defect(error, "address/node1 lacks the output \"floating_ip\"");
 }
 END_TEST
 

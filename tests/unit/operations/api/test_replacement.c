@@ -93,8 +93,8 @@ START_TEST(a_lost_node_does_not_come_back_empty_unasked)
     else
         api_lose("node1");
     AUTO_FREE char *message = text_format("node1 of %s %s", api_id(), _i ? "is broken" : "has disappeared");
-    AUTO_FREE char *hint = text_format("replace the node and lose its data with: memories heal %s --node node1, or the "
-                                       "same command with --allow-data-loss",
+    AUTO_FREE char *hint = text_format("to replace the node and discard its data, run `memories heal %s --node node1`, "
+                                       "or repeat your command with --allow-data-loss",
                                        api_id());
     memories_error *error = NULL;
     memories_deployment *started = memories_start(context, "one", 0, &error);

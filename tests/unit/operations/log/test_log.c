@@ -330,7 +330,7 @@ START_TEST(a_log_that_never_began_is_swept_and_can_not_begin_then)
     fake.now_ms = DAY_MS + 1;
     OK(begin("id-3", NULL) || end(LOG_DELETED) || look("shop", NULL));
     ck_assert_uint_eq(fake_count(LAYOUT_FILES), 0);
-    REFUSED(log_begin(&slow, &position, text("a"), limits, &error), MEMORIES_BUSY, "in the meantime");
+    REFUSED(log_begin(&slow, &position, text("a"), limits, &error), MEMORIES_BUSY, "while this command was running");
 }
 END_TEST
 

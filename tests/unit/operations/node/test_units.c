@@ -49,11 +49,11 @@ START_TEST(restarts_that_are_due_become_one_warning)
     } cases[] = {
         { well, well, "{\"members\": [1, 2, 3]}", NULL },
         { well, replaced, "{\"members\": [1, 2]}",
-          "a restart is required on node2 (etcd still runs from files that were replaced); run: memories restart one "
-          "--node node2" },
+          "a restart is required on node2 (etcd has not been restarted since its executable or a library was "
+          "replaced); run: memories restart one --node node2" },
         { reboot, replaced, "{\"members\": [1, 2]}",
-          "a restart is required on node1 (an update needs a reboot), node2 (etcd still runs from files that were "
-          "replaced); run: memories restart one" },
+          "a restart is required on node1 (an update needs a reboot), node2 (etcd has not been restarted since its "
+          "executable or a library was replaced); run: memories restart one" },
         { reboot, well, "{\"members\": [1, 2, 3]}",
           "a restart is required on node1 (an update needs a reboot), and probably on other nodes: 2 of 3 nodes were "
           "checked; run: memories restart one" },

@@ -79,7 +79,7 @@ START_TEST(long_texts)
     memcpy(after, before, sizeof before);
     after[2000] = 'y';
     AUTO_FREE char *same = lines_of(before, NULL, after, NULL);
-    ck_assert_str_eq(same, "a: changed after its first 1000 bytes\n");
+    ck_assert_str_eq(same, "a: the value changed, but its first 1000 bytes are the same\n");
     memcpy(after + 7, "\xC3\xA9", 2);
     AUTO_FREE char *cut = lines_of("{\"a\": 1}", NULL, after, NULL);
     ck_assert_uint_lt(strlen(cut), 100);

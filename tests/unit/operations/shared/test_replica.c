@@ -568,7 +568,8 @@ START_TEST(the_cache_serves_while_the_place_is_away)
     is_away = true;
     store_lease_take(look(bob), ID, LEASE_MS, &lease, &error);
     failed_with(MEMORIES_TRANSIENT, "no answer");
-    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "can't be reached: using the state of " ID " as of 2"));
+    ck_assert_ptr_nonnull(
+        strstr(buffer_text(&warnings), "can't be reached, so this command uses the state of " ID " as of 2"));
     ck_assert_ptr_null(find(bob, "other"));
     failed_with(MEMORIES_TRANSIENT, "no answer");
     add(bob, "fake", "fake-fake-2", NULL);
@@ -637,7 +638,7 @@ START_TEST(newer_rows_are_refused_and_hide_no_other_deployment)
     ok(log_append(&replica->log, &replica->position, (struct log_payload){ "\2", 1 }, 0, state_limits(ann->shared),
                   &error));
     ck_assert_ptr_null(find(bob, "shop"));
-    failed_with(MEMORIES_UNSUPPORTED, "entry 2 of " ID " has format 2");
+    failed_with(MEMORIES_UNSUPPORTED, "entry 2 in the change log of " ID " has format 2");
     ck_assert_int_eq(memories_state_forget(bob, "shop", 0, NULL), MEMORIES_CONFLICT);
     expect_records(bob, ID " fake-fake-2 ");
     ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "the state of " ID " can't be read"));
@@ -1230,7 +1231,7 @@ START_TEST(a_draft_and_other_work_both_count_if_one_has_changed_nothing)
     AUTO_JSON json_object *before = find(bob, "one");
     in_test_directory("cp -a ann/shared/*/drafts .");
     expect_status(ann, "stopped");
-    was_warned("from its cache are now uploaded to");
+    was_warned("(made with --from-cache) are now uploaded to");
     in_test_directory("cp -a drafts ann/shared/*/"); /* as after a kill before the draft is removed */
     expect_status(ann, "stopped");
     expect_status(bob, "stopped");
@@ -1314,7 +1315,7 @@ START_TEST(a_log_that_was_set_back_is_noticed_after_it_has_grown_again)
         ok(memories_remark(bob, "shop", "test", "a job", &error));
     expect_list(store_audit_list(look(ann), ID, STORE_ALL, &error), "event", "remark ");
     memories_remark(ann, "shop", "test", "text", &error);
-    failed_with(MEMORIES_FAILED, "lacks changes that were made");
+    failed_with(MEMORIES_FAILED, "lacks changes that this machine has already read");
 }
 END_TEST
 
