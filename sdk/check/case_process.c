@@ -137,7 +137,9 @@ int case_process_run(int report, void *data)
     if (work->obstacle && work->check_case->live)
         check_skip(&check, "the earlier test case %s left no working deployment", work->obstacle);
     else if (work->obstacle)
-        check_skip(&check, "the test case %s did not pass, so any further machines might not get deleted",
+        check_skip(&check,
+                   "the test case %s did not pass, so the check creates no more machines: it might be unable to "
+                   "delete them",
                    work->obstacle);
     else if (work->check_case->before_load || case_process_begin(&check, work->subject, report))
         run_case(&check, work->check_case);

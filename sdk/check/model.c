@@ -44,7 +44,9 @@ static void compare(struct check *check, const struct object *expected, const ch
     for (size_t i = 0; expected->state != MEMORIES_STATE_ABSENT && i < ARRAY_COUNT(lasting); i++) {
         const char *had = json_get_string(expected->outputs, lasting[i]), *has = json_get_string(outputs, lasting[i]);
         if (had && !text_equals(had, has))
-            check_fail(check, slot, "return all outputs each time, because they replace the recorded outputs",
+            check_fail(check, slot,
+                       "return all of a resource's outputs from every call, because the returned outputs replace "
+                       "the recorded ones",
                        "%s, the %s of %s is %s, expected %s", when, lasting[i], expected->key, has ? has : "missing",
                        had);
     }

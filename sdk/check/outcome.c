@@ -110,7 +110,8 @@ static int add_ending(struct outcome *outcome, const struct child_end *end, uint
     AUTO_FREE char *ending = child_end_text(end, timeout_ms);
     AUTO_FREE char *words =
         end->timed_out && !*end->output
-            ? strdup("the time limit covers all calls of the case: on a busy machine, raise --timeout")
+            ? strdup("the time limit applies to all calls of the test case together; on a busy machine, raise "
+                     "--timeout")
             : last_words(end->output);
     AUTO_FREE char *pending =
         end->timed_out && outcome->waits ? text_format("%s: %s was still pending", ending, outcome->waits) : NULL;

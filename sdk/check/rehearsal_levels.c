@@ -131,9 +131,10 @@ bool rehearsal_is_free(struct rehearsal *rehearsal)
     if (watch_is_self_contained() && !rehearsal_create(rehearsal))
         return false;
     if (!watch_is_self_contained())
-        check_not_applicable(rehearsal->check,
-                             "the plugin's objects may cost money, because it uses a service or starts "
-                             "processes");
+        check_not_applicable(
+            rehearsal->check,
+            "the check creates no objects, because they might cost money: the plugin contacts a service "
+            "or starts processes");
     return watch_is_self_contained();
 }
 

@@ -55,9 +55,10 @@ static int drop_repeats(struct outcome *outcome, struct occurrence kept)
             return MEMORIES_NO_MEMORY;
         json_object_array_del_idx(outcome->findings, i, 1);
         if (json_says(kept.finding, "severity", "failure") && !outcome->is_complete && !outcome->skip &&
-            !(outcome->skip =
-                  text_format("this case ended early because of a failure that is already reported for the case %s",
-                              kept.check_case->name)))
+            !(outcome->skip = text_format(
+                  "this test case ended early because of a failure that is already reported for the test case "
+                  "%s",
+                  kept.check_case->name)))
             return MEMORIES_NO_MEMORY;
     }
     return 0;

@@ -164,8 +164,9 @@ static int clean_up(struct run *run)
         return 0;
     }
     memories_error_free(STEAL(*run->error));
-    error_set(run->error, MEMORIES_FAILED, "the deployments of the check could not be deleted");
-    error_hint(run->error, "find and delete them with MEMORIES_STATE_DIR=%s/live", run->directory);
+    error_set(run->error, MEMORIES_FAILED, "the test deployments that the check created could not be deleted");
+    error_hint(run->error, "list and delete the test deployments by running memories with MEMORIES_STATE_DIR=%s/live",
+               run->directory);
     return MEMORIES_FAILED;
 }
 

@@ -11,10 +11,10 @@ static const struct importance {
     const char *need;
     const char *without;
 } optional[] = {
-    { "init", "recommended", "the plugin gets no host table, and can't return any result" },
+    { "init", "recommended", "the plugin does not receive the host's function table, and so can't return any result" },
     { "prepare", "recommended",
-      "errors appear only while resources are being created, and topologies whose nodes connect to each other have "
-      "no addresses to plan with" },
+      "errors are not detected until resources are being created, and topologies whose nodes "
+      "connect to each other get no node addresses for planning" },
     { "update", "recommended", "every change of a resource replaces it" },
     { "power", "recommended", "`memories stop` is refused" },
     { "discover", "recommended",
@@ -29,11 +29,12 @@ static const struct importance {
       "program" },
     { "enter", "optional", "`memories exec` is refused" },
     { "forget_secrets", "optional",
-      "anyone who can inspect the machines at the service can still read the secrets "
-      "that the machines were given" },
+      "anyone who can inspect the machines at the hosting service can still read the secrets that "
+      "the machines were given" },
     { "objects", "optional", "the provider stores neither shared state nor backups" },
     { "tunnel", "optional", "the nodes' management ports must be open to the machine that runs memories" },
-    { "converge", "recommended", "deploy finishes as soon as the nodes run, even if the deployment does not work" },
+    { "converge", "recommended",
+      "`memories deploy` finishes as soon as the nodes run, even if the deployment does not work" },
     { "status", "recommended", "`memories status` is refused" },
     { "service_logs", "optional", "`memories logs` shows only the provider's logs" },
     { "backup", "optional", "`memories backup` is refused" },

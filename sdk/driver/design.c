@@ -69,9 +69,10 @@ static int32_t refuse_namesake(const struct design *design)
     json_object *machines = json_get(design->listing, "machines");
     for (size_t i = 0; i < json_count(machines); i++)
         if (text_equals(listing_label(json_at(machines, i), LABEL_DEPLOYMENT), design->driver->ssh->deployment))
-            return plugin_fail(design->call, MEMORIES_CONFLICT, NULL, "run the command again",
-                               "the account contains another deployment with this id, which was created in the same "
-                               "second");
+            return plugin_fail(
+                design->call, MEMORIES_CONFLICT, NULL, "run the command again",
+                "the hosting account already contains another deployment with the same id, which was created "
+                "in the same second as this deployment");
     return MEMORIES_OK;
 }
 
@@ -203,7 +204,8 @@ static int32_t choose_keys(const struct design *design)
         return MEMORIES_OK;
 
     const char *text = json_count(keys)
-                           ? "the public keys in ~/.ssh can also log in to the machines, which `recover` requires"
+                           ? "the SSH keys in ~/.ssh can also log in to the machines; `memories recover` needs such a "
+                             "login if the state directory is lost"
                            : "only the deployment's own SSH key can log in to the machines; if the state directory "
                              "is lost, `recover` can find the machines, but you can then only `delete` them";
     return preflight_note(design->result, "config.ssh_keys", text, false) ? plugin_no_memory(design->call)

@@ -72,8 +72,8 @@ static int32_t meet(const struct search *search, json_object *machine)
 
     if (!provider_recall(search->call, search->driver->ssh, "unmet", name))
         plugin_log(search->call, MEMORIES_LOG_WARNING,
-                   "the node on machine %s can't be recovered now: %s. You can delete the machine. To keep the node, "
-                   "fix the SSH login and recover into another state directory",
+                   "the node on machine %s can't be recovered now: %s. Either delete the machine, or, to keep "
+                   "the node, fix the SSH login and run `memories recover` with another state directory",
                    name, observed.reason ? observed.reason : "the machine is not running");
     provider_remember(search->driver->ssh, "unmet", name, "");
     return MEMORIES_OK;

@@ -158,8 +158,9 @@ static struct observation observe_unlisted(struct memories_call *call, struct dr
     bool could_answer = is_known && !json_get(machine, "off");
     bool is_same_account = json_says(listing, "account", json_get_string(machine, "account"));
     if (!could_answer && !is_same_account && !lists_deployment(driver, listing))
-        return found(MACHINE_UNLISTED, "the machine can't be queried, and the hosting service lists no machine of this "
-                                       "deployment");
+        return found(MACHINE_UNLISTED,
+                     "the machine's state is unknown: it can't be reached by SSH, and the hosting service lists "
+                     "no machine of this deployment");
 
     struct contact contact = { .problem = "", .is_absent = true };
     if (is_known && driver->logs_in)

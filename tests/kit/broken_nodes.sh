@@ -19,7 +19,7 @@ check_with 1 's/MACHINE\["secrets"\]\[file\["secret"\]\]/file["secret"]/' 'a fil
 check_with 1 's/file.get("mode") or "600"/"755"/' 'the modes of files'
 check_with 1 's/name: expand(value)/&.splitlines()[0]/' "a service's variables"
 check_with 1 's/BOOTSTRAP.get("commands")/2 * &/' 'that it runs once'
-check_with 1 's/os.execve(words\[0\], \(.*\), variables)/subprocess.run(\1, env=variables)/' 'does not keep its arguments, output or exit code'
+check_with 1 's/os.execve(words\[0\], \(.*\), variables)/subprocess.run(\1, env=variables)/' 'its arguments, output or exit code are altered'
 
 only=forwarding
 check_with 0 '' 'ok 2 - forwarding'

@@ -30,9 +30,9 @@ extra_ldflags=''
 broken old-core 'the plugin read past the end of the host table of the oldest core that the plugin supports' $p \
     's/= memories_kit_plugin_init,/= init,/' \
     's/^#include <memories\/kit.h>/&\nstatic int32_t init(const struct memories_host *given, struct memories_call *call) { (void)*(void *volatile const *)((const char *)given + given->size); return memories_kit_plugin_init(given, call); }/'
-broken versions 'prepare: the plugin accepted a request of version 2' $p \
+broken versions 'prepare: the plugin accepted a request in format version 2' $p \
     's/memories_kit_plugin_parse(call, request, "request of prepare");/json_tokener_parse(request);/'
-broken versions 'with the code internal' $p \
+broken versions 'with the wrong error code internal' $p \
     's/memories_kit_plugin_parse(call, request, "request of prepare");/json_tokener_parse(request); if (memories_kit_json_get_int(document, "version", 1) > 1) return memories_kit_plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "too new");/'
 broken bad-requests 'is not a plain sentence' $p \
     's/memories_kit_plugin_parse(call, request, "request of prepare");/json_tokener_parse(request); if (!memories_kit_json_get(document, "spec")) return memories_kit_plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "there is no spec.");/'
@@ -53,7 +53,7 @@ broken prepare 'but got .* in a second call' $p \
     's/uint32_t next = FIRST_HOST;/static int n; uint32_t next = FIRST_HOST + n++;/'
 broken prepare 'the plugin created 1 objects' $p \
     's/^    return choose_all(/    struct cloud_order order = { "early", instance->deployment, "early", NETWORK_TYPE, "early" };\n    cloud_create(\&order);\n&/'
-broken lower 'node node1 became 0 resources' $p '/^static int32_t lower/,/^}/s/size_t i = 0; !failed/size_t i = 1; !failed/'
+broken lower 'converted node node1 to 0 resources' $p '/^static int32_t lower/,/^}/s/size_t i = 0; !failed/size_t i = 1; !failed/'
 broken lower 'has the type broken.other' $p '/^static int add_network/,/^}/s/NETWORK_TYPE/"broken.other"/'
 broken lower 'the key .type. is missing' $p '/^static json_object \*add_resource/,/^}/s/failed |= memories_kit_json_set_string(resource, "type", type);//'
 broken lower 'contain a private key' $p '/^static int add_machine/,/^}/s/^    return failed;/    return memories_kit_json_set_string(inputs, "k", "-----BEGIN PRIVATE KEY-----");/'

@@ -5,7 +5,7 @@ template topology
 t=topology.c
 
 broken load 'the plugin lacks operations that every topology must have: plan' $t 's/^    \.plan = plan,$//'
-broken versions 'plan: the plugin accepted a request of version 2' $t \
+broken versions 'plan: the plugin accepted a request in format version 2' $t \
     's/^    MEMORIES_KIT_AUTO_SPEC/    json_object *any = json_tokener_parse(request); memories_kit_json_set_int(any, "version", 1); request = memories_kit_plugin_json_text(call, any);\n&/'
 broken plan 'nodes' $t '/^static int32_t plan/,/^}/s/i < NODES/i < 0/'
 broken plan 'two nodes are called primary' $t \
@@ -25,16 +25,16 @@ broken pure 'a different result at another time' $t \
     '/^static int32_t plan/,/^}/s/^    return memories_kit_spec_finish/    memories_kit_json_set_string(spec.document, "home", getenv("HOME"));\n&/'
 broken pure 'the plugin called socket' $t 's/#include <stdio.h>/&\n#include <sys\/socket.h>/' \
     '/^static int32_t plan/,/^}/s/^    return memories_kit_spec_finish/    socket(AF_INET, SOCK_STREAM, 0);\n&/'
-broken converge 'the result has no boolean .done.' $t \
+broken converge 'result has no boolean field .done.' $t \
     's/memories_kit_json_set_bool(answer, "done", [a-z]*)/0/'
-broken converge 'the result is not done and has no message' $t 's/failed |= memories_kit_json_set_string(answer, "message", message);//'
+broken converge 'result has .done. set to false, but has no .message.' $t 's/failed |= memories_kit_json_set_string(answer, "message", message);//'
 broken converge 'signal 11' $t \
     's/members\[i\].problem = problem_of.*/&\n        if (members[i].address[0]) members[i].problem = NULL;/'
-broken status 'the reported status is "fine"' $t 's/working == NODES ? "running"/working == NODES ? "fine"/'
-broken status 'the reported status is "running"' $t \
+broken status 'reports the invalid status "fine"' $t 's/working == NODES ? "running"/working == NODES ? "fine"/'
+broken status 'wrongly reports the status "running"' $t \
     '/^static const char \*judge(/,/^}/s/return "stopped";/return "running";/'
 broken status 'is called "nobody", which is not the name of a node' $t '/^static int add_member(/,/^}/s/"name", member->name/"name", "nobody"/'
-broken status 'the status omits node' $t '/^static int32_t status(/,/^}/s/i < NODES/i + 1 < NODES/'
+broken status 'the reported status omits node' $t '/^static int32_t status(/,/^}/s/i < NODES/i + 1 < NODES/'
 broken status 'has no array .members.' $t '/^static int32_t status(/,/^}/s/memories_kit_json_set_new_array(result, "members")/memories_kit_json_set_new_array(result, "people")/'
 broken http 'makes the plugin fail permanently' $t 's/return health ? ask(call, health, members) : MEMORIES_OK;/return ask(call, health, members);/' \
     '/^static int32_t ask(/,/^}/s/asked\[i\]->problem = .*/return memories_kit_plugin_fail(call, MEMORIES_FAILED, NULL, NULL, "a node does not answer");/'

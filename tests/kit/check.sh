@@ -33,7 +33,7 @@ expect 0 memories-plugin check --config slow.yaml "$fake"
 expect 0 memories-plugin check "$fake"
 contains "$out" "$fake: provider fake 1.0.0, plugin ABI 1."
 contains "$out" 'SLOT            NEED         THERE'
-contains "$out" 'create-again  ok       repeating create with the same token returns the same object'
+contains "$out" 'create-again  ok       repeating `create` with the same token returns the same object'
 contains "$out" 'advice metadata: describe: the file contains no embedded description'
 equal "$err" ""
 
@@ -55,8 +55,8 @@ expect 0 memories-plugin check --tap --only describe,pure "$fake"
 equal "$(printf '%s\n' "$out" | grep -v '^  ')" "TAP version 13
 1..3
 ok 1 - load: the plugin loads
-ok 2 - describe: the description never changes, and its schema is compatible with the core's
-ok 3 - pure: the same request gets the same result, and nothing but the request is read"
+ok 2 - describe: the plugin's description never changes, and its configuration schema is compatible with the core's schema
+ok 3 - pure: the same request gets the same result, and the plugin reads nothing but the request"
 
 # Every slot of plugin.h is in the list.
 slots() { sed -n "/^struct memories_$1_ops {/,/^};/s/.*(\*\([a-z_]*\))(.*/\1/p" "$srcdir/include/memories/plugin.h"; }

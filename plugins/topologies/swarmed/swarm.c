@@ -222,7 +222,8 @@ static int32_t read_request(struct swarm *swarm)
     if (json_get_bool(swarm->request, "pin", false)) /* it comes before there are nodes */
         return MEMORIES_OK;
     if (!swarm->deployment || !json_count(nodes))
-        return plugin_fail(swarm->call, MEMORIES_INTERNAL, NULL, NULL, "the request has no deployment or no nodes");
+        return plugin_fail(swarm->call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the request to the topology plugin names no deployment, or lists no nodes");
     int port = (int)json_get_int(json_get_object(swarm->spec, "swarm"), "engine_port", ENGINE_PORT);
     struct swarm_node *list = plugin_host->allocate(swarm->call, json_count(nodes) * sizeof *list);
     if (!list)

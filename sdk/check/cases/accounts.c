@@ -29,8 +29,8 @@ static bool is_lowered(struct specimen *specimen, const char *member)
     if (!json_equal(resources, specimen->rehearsal.resources))
         return true;
     return check_fail(check, "lower",
-                      "implement that field of a service, or remove `accounts` from the `choices` that prepare "
-                      "returns",
+                      "make the provider apply that field of a service, or remove `accounts` from the `choices` "
+                      "that the slot `prepare` returns",
                       "the provider's `choices` declare `accounts`, but setting a service's `%s` changes no "
                       "resource",
                       member);

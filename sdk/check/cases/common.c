@@ -117,11 +117,12 @@ static void refuse_version(struct check *check, struct scene *scene, const struc
     AUTO_JSON json_object *result = check_call(check, slot, scene->rehearsal.instance, request, &error);
     if (result)
         check_fail(check, slot->name,
-                   "check `version` first, and fail with MEMORIES_UNSUPPORTED if it is higher than 1",
-                   "the plugin accepted a request of version 2 as if it were of version 1");
+                   "check the request's `version` first, and fail with MEMORIES_UNSUPPORTED if it is higher "
+                   "than 1",
+                   "the plugin accepted a request in format version 2 as if it were in version 1");
     else if (memories_error_code(error) != MEMORIES_UNSUPPORTED)
         check_fail(check, slot->name, "fail with MEMORIES_UNSUPPORTED",
-                   "the plugin refused a request of version 2 with the code %s: %s",
+                   "the plugin refused a request in format version 2 with the wrong error code %s: %s",
                    memories_code_name(memories_error_code(error)), memories_error_message(error));
     else
         check_told_error(check, slot->name, error);
@@ -135,7 +136,8 @@ static void open_later_version(struct check *check)
     if (json_set_int(request, "version", 2) || json_set_string(request, "state_dir", check->subject->state_dir) ||
         call_open(check->plugin, &check->environment, request, &instance, &error))
         return;
-    check_fail(check, "open", "fail with MEMORIES_UNSUPPORTED", "the plugin accepted a request of version 2");
+    check_fail(check, "open", "fail with MEMORIES_UNSUPPORTED",
+               "the plugin accepted a request in format version 2, which it should have refused");
     check_close(check, instance);
 }
 
@@ -354,7 +356,9 @@ static void cancel_slot(struct check *check, struct scene *scene, const struct c
         atomic_store(&check->cancel, 0);
         probe.cancel_at = 0;
         if (error && memories_error_code(error) != MEMORIES_CANCELLED && !slot->may_refuse)
-            check_fail(check, slot->name, "return MEMORIES_CANCELLED, or the requested result",
+            check_fail(check, slot->name,
+                       "after a cancellation, either return MEMORIES_CANCELLED or finish the call and return its "
+                       "result",
                        "when cancelled, the plugin failed with %s: %s", memories_code_name(memories_error_code(error)),
                        memories_error_message(error));
         json_object_put(check_ask(check, slot->name, scene->rehearsal.instance, request));

@@ -41,7 +41,8 @@ static void check_found(struct rehearsal *rehearsal, json_object *found)
             check_fail(check, "discover", NULL, "`discover` reports the state of %s as %s, but `read` reports %s",
                        object->key, json_get_string(resource, "state"), state_name(object->state));
         else if (!json_get_object(resource, "outputs"))
-            check_fail(check, "discover", "return the outputs, which are required to delete the resource",
+            check_fail(check, "discover",
+                       "return each resource's `outputs`, which the core needs to delete the resource",
                        "`discover` reports %s without `outputs`", object->key);
         else if (object->is_node && !json_get(resource, "token"))
             check_advise(check, "discover",

@@ -92,7 +92,7 @@ static void create_with_bad_operation(struct check *check, const char *input)
                     input);
         }
         bad->is_node = false; /* if it was accepted, it need not have a node's outputs */
-        judge_creation(&rehearsal, &made, "after a batch with a bad operation");
+        judge_creation(&rehearsal, &made, "after a batch that contained an invalid operation");
     }
 }
 
@@ -118,7 +118,7 @@ static void create_at_limits(struct check *check)
                             "before checking any limit, look for an existing object with the operation's token",
                             "%s was created, but a second create with the same token is refused: %s",
                             again.nodes[i]->key, memories_error_message(again.answers[i].error));
-        judge_creation(&rehearsal, &again, "with the configured limits at their minimum");
+        judge_creation(&rehearsal, &again, "with the numeric configuration keys set to their minimum");
     }
     rehearsal_end(&rehearsal);
     check->subject = own;
@@ -159,7 +159,8 @@ static void attempt_in_outage(struct rehearsal *rehearsal, const char *slot)
     for (size_t i = 0; i < made.count; i++)
         if (!made.answers[i].error && made.answers[i].state == MEMORIES_STATE_ABSENT)
             check_fail(rehearsal->check, slot,
-                       "return an error instead, because the core replaces or forgets absent resources",
+                       "return an error instead of the state \"absent\", because the core replaces or forgets "
+                       "absent resources",
                        "%s is reported as absent while %s", made.nodes[i]->key, probe_http_text(probe.http));
 }
 
@@ -237,7 +238,7 @@ void case_secrets(struct check *check)
         return;
     if (fetched && !live(check))
         check_fail(check, NULL, "call host->secret each time a secret is needed, instead of caching the value",
-                   "the plugin fetches secrets for the first deployment only");
+                   "the plugin called host->secret for the first deployment, but not for a second deployment");
     if (fetched)
         create_without_secrets(check);
 }

@@ -98,7 +98,7 @@ void case_linking(struct check *check)
     for (size_t i = 0; i < elf->needed_count; i++)
         if (is_of_the_core(elf->needed[i]))
             check_fail(check, NULL,
-                       "don't link with that library: the core provides its services in struct "
+                       "don't link the plugin with the core's libraries: the core provides its services in struct "
                        "memories_host",
                        "the plugin is linked with %s", elf->needed[i]);
     check_json_order(check, elf);

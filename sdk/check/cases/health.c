@@ -108,7 +108,7 @@ const char *health_problem(json_object *status, const char *node)
     json_each_member(json_get(status, "data"), name, set) {
         json_object *copy = json_find(json_get(set, "copies"), "node", node), *lineage = NULL;
         if (json_object_object_get_ex(copy, "lineage", &lineage) && !lineage)
-            return "is reported to have no data: omit `lineage` if it is unknown";
+            return "is reported to have no data, because its `lineage` is null; omit `lineage` if it is unknown";
     }
     return NULL;
 }
@@ -120,7 +120,9 @@ static void judge_status(struct scene *scene, struct situation situation, json_o
     const char *status = json_get_string(answer, "status");
     if (text_equals(status, "running") || (text_equals(status, "stopped") && !none_runs) ||
         (text_equals(status, "degraded") && none_runs) || (text_equals(status, "unavailable") && all && is_off))
-        check_fail(scene->check, "status", "report the true status, because the agent and operators act on it",
+        check_fail(scene->check, "status",
+                   "report the deployment's actual status, because the agent and operators make decisions based "
+                   "on it",
                    "%s, the reported status is \"%s\"", when, status);
     for (size_t i = 0; i < json_count(nodes_of(scene)); i++) {
         const char *name = json_get_string(json_at(nodes_of(scene), i), "name");
@@ -185,9 +187,9 @@ void health_with_failing_requests(struct scene *scene)
         scene->check->plugin->abi_minor >= 4 && !json_has_string(json_get(description, "needs"), "enter") &&
         !json_has_string(json_get(scene->spec, "needs"), "enter"))
         check_break(&aside, RULE_DOCUMENTS, "converge",
-                    "add \"enter\" to `needs`, so that `plan` refuses a provider that can't run "
-                    "commands on nodes",
-                    "the plugin runs commands on nodes, but `needs` lacks \"enter\"");
+                    "add \"enter\" to the list `needs` in the plugin's description, so that `plan` refuses a "
+                    "provider that can't run commands on nodes",
+                    "the plugin runs commands on nodes, but in its description, the list `needs` lacks \"enter\"");
 
     if (habits.asks)
         judge(scene, habits, (struct situation){ .node = ALL, .state = "ready", .http = PROBE_HTTP_ERROR });
@@ -204,7 +206,7 @@ void case_health(struct check *check)
         size_t count = json_count(nodes_of(&scene));
         if (!habits.waits)
             check_advise(check, "converge", "take the `state` of each node in the request into account",
-                         "the plugin reports done regardless of the state of the nodes");
+                         "the slot `converge` reports that it is done regardless of the state of the nodes");
         bring_down(&scene, habits, ALL);
         if (count > 1) {
             bring_down(&scene, habits, 0);

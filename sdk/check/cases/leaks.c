@@ -115,7 +115,7 @@ static void repeat_slot(struct scene *scene, const struct check_document_slot *s
 {
     AUTO_JSON json_object *request = scene_request(scene, slot->name);
     repeat_request(scene, slot->name, "call", json_ref(request));
-    repeat_request(scene, slot->name, "request of a later document version", with_number(request, "version", 99));
+    repeat_request(scene, slot->name, "request in a later format version", with_number(request, "version", 99));
     repeat_request(scene, slot->name, "request that is not an object", json_object_new_array());
     if (slot->instance && !watch_is_self_contained())
         return;
@@ -128,7 +128,7 @@ static void repeat_slot(struct scene *scene, const struct check_document_slot *s
         return;
     if (json_add_new_object(json_get(bad, "nodes")) && watch_is_self_contained())
         repeat_request(scene, slot->name, "request with an invalid node", STEAL(bad));
-    repeat_request(scene, slot->name, "call for stopped nodes", scene_nodes_request(scene, "stopped"));
+    repeat_request(scene, slot->name, "call in which the nodes are stopped", scene_nodes_request(scene, "stopped"));
     for (int i = 0; i < 2 && probe_counts().requests; i++) {
         probe.http = i ? PROBE_HTTP_ERROR : PROBE_HTTP_OK;
         repeat_request(scene, slot->name, "call in which nodes respond", json_ref(request));

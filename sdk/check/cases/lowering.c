@@ -42,7 +42,8 @@ static void check_kept(struct check *check, struct rehearsal *rehearsal)
         const char *had = json_get_string(choice, "address");
         if (had && !rehearsal_awaits_address(choice) && (!kept || strcmp(kept, had)))
             check_fail(check, "prepare",
-                       "keep earlier choices unchanged: an update must not change the addresses of nodes",
+                       "return the request's earlier `choices` unchanged: an update must not change the addresses "
+                       "of nodes",
                        "node %s had the address %s, but got %s in a second call", name, had, kept ? kept : "none");
     }
 }
@@ -74,12 +75,11 @@ static void advise_on_successors(struct check *check, struct rehearsal *rehearsa
         if (!json_get_bool(type, "ends_with_node", false) || check->plugin->ops.provider.update)
             continue;
 
-        check_advise(
-            check, "update",
-            "implement the slot `update` to change a node's bootstrap in place, or keep the address "
-            "resource when its node is replaced",
-            "a replaced node gets a different address, and without the slot `update` that change also replaces the "
-            "other nodes of a cluster");
+        check_advise(check, "update",
+                     "implement the slot `update` to change a node's bootstrap in place, or keep the address "
+                     "resource when its node is replaced",
+                     "a replaced node gets a different address; because the plugin has no slot `update`, the "
+                     "other nodes of a cluster must then be replaced too, to learn that address");
         return;
     }
 }
@@ -116,7 +116,8 @@ static void check_nodes_lowered(struct check *check, struct rehearsal *rehearsal
             check_fail(check, "lower",
                        "return exactly one resource for each node; its type must have `is_node`, and its field "
                        "`node` must be the node's name",
-                       "node %s became %zu resources of a node type, expected 1", name, count);
+                       "the slot `lower` converted node %s to %zu resources of a node type, expected exactly 1", name,
+                       count);
     }
 }
 
@@ -126,7 +127,9 @@ void check_no_key(struct check *check, const char *slot, const char *what, json_
     if (text && strstr(text, "PRIVATE KEY-----"))
         check_break(check, RULE_SECRETS, slot,
                     "keep the secret's reference, and call host->secret only when the value is needed",
-                    "%s contain a private key, which is exposed because they are recorded and displayed", what);
+                    "the %s of a resource contain a private key; this exposes the key, because these values are "
+                    "recorded and displayed",
+                    what);
 }
 
 void case_lower(struct check *check)

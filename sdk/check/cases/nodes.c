@@ -72,7 +72,8 @@ static void judge_way(struct rehearsal *rehearsal, const struct object *node, co
     if (!words || (!json_count(words) && !strcmp(slot, "tunnel")))
         return;
     if (!nodes_carry(words, "the_wanted_program"))
-        check_fail(rehearsal->check, slot, NULL, "the returned command lacks the arguments of the request");
+        check_fail(rehearsal->check, slot, NULL,
+                   "the command line that the plugin returned lacks the arguments given in the request");
     bool is_ssh = json_has_string(words, "ssh");
     json_each_string(words, word)
         if (word && strstr(word, AWKWARD) && (is_ssh || strcmp(word, AWKWARD)))
@@ -96,7 +97,8 @@ void case_logins(struct check *check)
     if (!plugin->ops.provider.enter && (json_get(plugin->description, "service_units") ||
                                         json_get_bool(plugin->description, "restarts_services", false)))
         check_fail(check, "describe", NULL,
-                   "`service_units` and `restarts_services` in the description need the slot `enter`");
+                   "the plugin's description sets `service_units` or `restarts_services`, which require the "
+                   "slot `enter`, but the plugin lacks that slot");
     else if (plugin->ops.provider.enter || plugin->ops.provider.tunnel)
         with_each_node(check, "logins", judge_ways);
     else
@@ -143,8 +145,8 @@ static void look_inside(struct rehearsal *rehearsal, const struct object *node)
                    "can't read that report");
     else if (result.code != 7 || strcmp(report, AWKWARD))
         check_break(check, RULE_LOGINS, "enter", NULL,
-                    "a program that is run through the slot `enter` does not keep its arguments, output or exit "
-                    "code unchanged");
+                    "when a program is run through the slot `enter`, its arguments, output or exit code are "
+                    "altered");
 }
 
 static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
@@ -167,7 +169,7 @@ static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
         check_not_applicable(check, "the provider ignores each node's `bootstrap`, so its machines run nothing");
     else if (!probe_counts().secrets)
         check_fail(check, "create", "fetch the secret with host->secret",
-                   "the secret of a node's file is never fetched");
+                   "a file in the node's bootstrap refers to a secret, but the plugin never fetches that secret");
     else if (nodes_can_be_entered(check))
         look_inside(rehearsal, node);
 }
@@ -197,10 +199,11 @@ static void judge_scrubbing(struct rehearsal *rehearsal, struct object *node)
     if (!json_get(type, "forgets_secrets") || !rehearsal_can(rehearsal, node, "forget_secrets"))
         check_fail(check, "describe",
                    "implement the slot `forget_secrets`, and set `forgets_secrets` in the resource type",
-                   "%s keeps its secrets permanently", node->key);
+                   "the secrets that were passed to %s are never removed from its stored settings", node->key);
     else if (model_change(rehearsal, node, "power", state) && model_change(rehearsal, node, "forget_secrets", state) &&
              json_get_bool(node->outputs, "holds_secrets", false))
-        check_fail(check, "forget_secrets", NULL, "%s still has the output `holds_secrets`", node->key);
+        check_fail(check, "forget_secrets", NULL,
+                   "%s still has the output `holds_secrets` after a call of the slot `forget_secrets`", node->key);
 }
 
 void case_scrubbing(struct check *check)

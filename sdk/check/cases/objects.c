@@ -140,7 +140,8 @@ static bool tokens_stay_apart(struct rehearsal *rehearsal)
     const struct object *one = model_node(rehearsal, 0), *other = model_node(rehearsal, 1);
     if (!other || !one->outputs || !json_equal(one->outputs, other->outputs))
         return true;
-    return check_fail(rehearsal->check, "create", "compare whole tokens, or shorten them by a hash",
+    return check_fail(rehearsal->check, "create",
+                      "compare whole tokens; if a token must be shortened, hash it instead of truncating it",
                       "%s and %s are the same object; their tokens share the first %d digits", one->key, other->key,
                       SHARED_DIGITS);
 }
@@ -297,7 +298,8 @@ static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const
         good = is_ready && json_equal(had, has);
         if (!good)
             check_fail(rehearsal->check, NULL,
-                       "two deployments can use the same resource keys: look up by deployment and key, or by token",
+                       "two deployments can use the same resource keys, so look up each object by both deployment "
+                       "and key, or by token",
                        "the resource %s of one deployment is %s after %s", object->key,
                        is_ready ? "a different object" : state_name(object->state), meanwhile);
     }

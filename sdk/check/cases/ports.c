@@ -93,8 +93,8 @@ void case_forwarding(struct check *check)
         check_not_applicable(check, "this computer has no direct route to the node");
     else if (!opens_in_time(address))
         check_fail(check, "create",
-                   "forward the bootstrap's `ports` from the node's output `address` to the address that %a "
-                   "stands for, and open them according to the firewall rules",
+                   "forward each port in the bootstrap's `ports` from the node's output `address` to its "
+                   "private address (%a), and open these ports according to the firewall rules",
                    "a service listens on the node's address (%%a), but its port " OPEN_PORT
                    " can't be reached at the node's output `address` %s",
                    address);

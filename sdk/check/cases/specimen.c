@@ -131,7 +131,7 @@ bool specimen_judge_report(struct specimen *specimen)
     const char *mistake = text_after(report, "wrong: ");
     if (!mistake)
         return true;
-    return check_fail(specimen->check, "create", "nodes.md lists what a node must provide", "on the node, %.*s",
+    return check_fail(specimen->check, "create", "see nodes.md for what a node must provide", "on the node, %.*s",
                       (int)strcspn(mistake, "\n"), mistake);
 }
 

@@ -22,7 +22,9 @@ static void check_point(struct check *check, const char *metric, json_object *po
     json_object *value = json_get(point, "value");
     double number = value ? json_object_get_double(value) : NAN;
     if (at_ms < start_ms || at_ms >= end_ms || (at_ms - start_ms) % period_ms)
-        check_fail(check, "metrics", "place each data point at start_ms + k * period, before end_ms",
+        check_fail(check, "metrics",
+                   "give each data point a timestamp that is `start_ms` plus a multiple of the period, and "
+                   "earlier than `end_ms`",
                    "a data point of %s is %lld ms after `start_ms`, which is outside the requested range or not "
                    "a multiple of the period (%lld ms)",
                    metric, (long long)(at_ms - start_ms), (long long)period_ms);

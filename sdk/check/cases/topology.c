@@ -84,9 +84,11 @@ void check_client_ports(struct check *check, json_object *spec, const char *vari
             if (in_address && strstr(variables, in_address) &&
                 !json_has_int(json_get(spec, "client_ports"), atoi(port)))
                 check_fail(check, "plan",
-                           "add the port to `client_ports`; otherwise, on a cloud, only the deploying "
-                           "machine can reach it",
-                           "the topology's variables contain the port %s, but `client_ports` does not", port);
+                           "add the port to `client_ports`; otherwise, with a cloud provider, only the computer that "
+                           "runs the deploy can reach the port",
+                           "the variables that the topology exports to clients contain the port %s, but the spec's "
+                           "`client_ports` does not list that port",
+                           port);
         }
     }
 }
@@ -97,7 +99,9 @@ static void check_rotated(struct check *check, json_object *spec, const char *to
     json_each(json_get(spec, "nodes"), node)
         if (!reference || json_find(json_get(json_get(node, "bootstrap"), "files"), "secret", reference))
             return;
-    check_fail(check, "plan", NULL, "the spec's `rotation` names the token %s, but no node has a file with that token",
+    check_fail(check, "plan", NULL,
+               "the spec's `rotation` lists the token (generated password) %s, but no node's bootstrap has "
+               "a file that contains that token",
                token);
 }
 
@@ -108,7 +112,7 @@ static void check_promises(struct check *check, json_object *spec)
         check_rotated(check, spec, json_object_get_string(spare));
     }
     if (json_get(spec, "scaling") && !check->plugin->ops.topology.release)
-        check_fail(check, "plan", "implement the slot `release`, which may report done immediately",
+        check_fail(check, "plan", "implement the slot `release`; it may simply return `done` as true at once",
                    "a spec with `scaling` requires the slot `release`, even to add nodes");
 }
 
@@ -145,12 +149,13 @@ void check_step_answer(struct check *check, const char *slot, json_object *answe
         check_fail(check, slot,
                    "return {\"done\": false, \"message\", \"poll_after_ms\"} or "
                    "{\"done\": true, \"result\"}",
-                   "with nodes that are %s, the result has no boolean `done`", state);
+                   "when the nodes are %s, the plugin's result has no boolean field `done`", state);
     else if (!json_object_get_boolean(done) && !json_get_string(answer, "message"))
         check_fail(check, slot, "return a message that explains what the plugin is waiting for: the operator sees it",
-                   "with nodes that are %s, the result is not done and has no message", state);
+                   "when the nodes are %s, the plugin's result has `done` set to false, but has no `message`", state);
     else if (json_object_get_boolean(done) && json_get(answer, "result") && !json_get_object(answer, "result"))
-        check_fail(check, slot, NULL, "with nodes that are %s, `result` is not an object", state);
+        check_fail(check, slot, NULL,
+                   "when the nodes are %s, the field `result` that the plugin returns is not an object", state);
 }
 
 /* Calls one slot with the nodes in each of the states. The slot may fail, but has to say why. */
@@ -192,26 +197,27 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
     bool none_is_ready = strcmp(state, "ready") && strcmp(state, "in different states");
     if (!text_is_listed(status, (const char *const[]){ "running", "degraded", "unavailable", "stopped", NULL }))
         check_fail(check, "status", "set `status` to \"running\", \"degraded\", \"unavailable\" or \"stopped\"",
-                   "with nodes that are %s, the reported status is \"%s\"", state, status ? status : "(none)");
+                   "when the nodes are %s, the plugin reports the invalid status \"%s\"", state,
+                   status ? status : "(none)");
     else if (none_is_ready && !strcmp(status, "running"))
         check_fail(check, "status", "take the `state` of each node in the request into account",
-                   "with nodes that are %s, the reported status is \"running\"", state);
+                   "when the nodes are %s, the plugin wrongly reports the status \"running\"", state);
     if (!members)
         check_fail(check, "status", "return one member for each node: {\"name\", \"role\", \"healthy\", …}",
-                   "with nodes that are %s, the result has no array `members`", state);
+                   "when the nodes are %s, the plugin's result has no array `members`", state);
     json_object *nodes = json_get_array(scene->spec, "nodes");
     json_each_while(nodes, node, members) {
         const char *name = json_get_string(node, "name");
         if (!json_find(members, "name", name))
             check_fail(check, "status", "return one member for each node: {\"name\", \"role\", \"healthy\", …}",
-                       "with nodes that are %s, the status omits node %s", state, name);
+                       "when the nodes are %s, the reported status omits node %s", state, name);
     }
     for (size_t i = 0; i < json_count(members); i++) {
         const char *name = json_get_string(json_object_array_get_idx(members, i), "name");
         if (!json_find(nodes, "name", name))
             check_fail(check, "status", NULL,
-                       "with nodes that are %s, member %zu is called \"%s\", which is not the name of a "
-                       "node",
+                       "when the nodes are %s, member %zu of the status is called \"%s\", which is not the name of "
+                       "a node",
                        state, i, name ? name : "");
     }
 }
@@ -255,7 +261,9 @@ void case_keys(struct check *check)
         AUTO_JSON json_object *without = with ? spec_with(check, key, NULL) : NULL;
         if (without && !json_equal(json_get(with, "nodes"), json_get(without, "nodes")))
             check_fail(check, "plan", "apply the default in the plugin, because the core does not fill in defaults",
-                       "without the key %s, the plugin plans different nodes than with the key's default", key);
+                       "if the configuration key %s is omitted, the plugin plans different nodes than with the "
+                       "key's default value",
+                       key);
         if (json_get(property, "minimum"))
             json_object_put(spec_with(check, key, json_get(property, "minimum")));
         if (json_get_int(property, "maximum", INT64_MAX) <= NUMBER_MAX)
@@ -311,7 +319,8 @@ void check_restore_of(struct scene *scene, const char *file)
 {
     if (restores(scene, file, "/proc/nowhere"))
         check_fail(scene->check, "restore", "check the result of each write",
-                   "the plugin reports a successful restore although no target can be written");
+                   "the plugin reports a successful restore although it can't write to any of the request's "
+                   "`targets`");
     else if (restores(scene, file, scene->check->subject->state_dir) && access(file, F_OK))
         check_fail(scene->check, "restore", "do not delete the backup file, because a resumed restore needs it again",
                    "the plugin removes the backup file that the request names in `file`");
@@ -328,7 +337,7 @@ void case_restore(struct check *check)
             restores(&scene, file, check->subject->state_dir))
             check_fail(check, "restore",
                        "refuse an invalid backup file in the slot `restore`, before the nodes are stopped",
-                       "the plugin succeeds with a file that is not a valid backup");
+                       "the plugin reports a successful restore from a file that is not a valid backup");
     scene_end(&scene);
 }
 

@@ -156,7 +156,8 @@ static void find_by_token(struct rehearsal *rehearsal, struct object *object)
     struct operation_answer answer = { 0 };
     if (rehearsal_batch(rehearsal, &(struct batch_request){ .slot = "read", .power_on = true }, &object, 1, &answer) &&
         !model_same_machine(object->outputs, answer.outputs))
-        check_fail(rehearsal->check, "read", "each token must identify a separate object",
+        check_fail(rehearsal->check, "read",
+                   "create a separate object for each token, even if the resource key is the same",
                    "when two machines exist for the key %s, `read` with one machine's token does not return "
                    "that machine",
                    object->key);
@@ -184,7 +185,7 @@ static void create_duplicate(struct rehearsal *rehearsal, struct object *node, b
         bool is_gone = model_change(rehearsal, node, "destroy", MEMORIES_STATE_ABSENT);
         old = *node;
         *node = successor;
-        if (is_gone && model_holds(rehearsal, "after the older of two objects with one key was deleted"))
+        if (is_gone && model_holds(rehearsal, "after the older of two objects with the same resource key was deleted"))
             spares_successor(rehearsal, &old);
     } else if (is_settled && has_ids) {
         check_fail(rehearsal->check, "create",
@@ -204,7 +205,9 @@ static void replace(struct rehearsal *rehearsal, struct object *node)
         bool has_ids = try_once(rehearsal, &old, "read", false) == MEMORIES_STATE_ABSENT;
         if (!has_ids && !model_same_machine(old.outputs, node->outputs))
             check_advise(rehearsal->check, "read", "compare the machine's id with the id in the operation's outputs",
-                         "the plugin mistakes the replacement of %s for the deleted machine", node->key);
+                         "when asked to read the deleted machine of %s, the plugin reports the machine that replaced "
+                         "it",
+                         node->key);
         if ((!has_ids || spares_successor(rehearsal, &old)) && watch_is_self_contained() &&
             json_get(node->outputs, "instance_id"))
             create_duplicate(rehearsal, node, has_ids);

@@ -10,7 +10,7 @@
 #include "sdk/check/watch/probe.h"
 #include "sdk/check/watch/watch.h"
 
-#define LABELS_HINT "create must store all five labels with the machine, and list must return them unchanged"
+#define LABELS_HINT "`create` must store all five labels with the machine, and `list` must return them unchanged"
 #define TOKEN_DIGITS 16
 #define PROOF_DIGITS 32
 
@@ -25,7 +25,8 @@ static bool judge_label(struct check *check, json_object *labels, const char *ke
     if (!value)
         return check_fail(check, "list", LABELS_HINT, "the machine is listed without its label %s", key);
     if (!text_equals(value, expected))
-        return check_fail(check, "list", LABELS_HINT, "the label %s was \"%s\", and is listed as \"%s\"", key, expected,
+        return check_fail(check, "list", LABELS_HINT,
+                          "the label %s was set to \"%s\", but the function `list` returns it as \"%s\"", key, expected,
                           value);
     return true;
 }
@@ -38,8 +39,9 @@ static bool judge_proof(struct check *check, json_object *labels)
         return judge_label(check, labels, "memories-proof", "");
     if (strlen(proof) != PROOF_DIGITS || proof[strspn(proof, "0123456789abcdef")])
         return check_fail(check, "list", LABELS_HINT,
-                          "the label memories-proof had %d hexadecimal digits, and is listed as \"%s\"", PROOF_DIGITS,
-                          proof);
+                          "the label memories-proof was set to %d hexadecimal digits, but the function `list` returns "
+                          "it as \"%s\"",
+                          PROOF_DIGITS, proof);
     return true;
 }
 
@@ -145,7 +147,7 @@ void case_driver_lag(struct check *check)
 
     check_fail(check, "list",
                "`list` must return machines in every state; if the service lists new machines late, raise "
-               "`consistent_after_s`, or a lost response causes a second machine to be ordered",
+               "`consistent_after_s`, so that a lost response can't cause a duplicate order",
                "`list` still omits a new machine %.1f s after `create`, although `consistent_after_s` is "
                "%lld",
                (double)fleet.unlisted_ms / 1000, (long long)driver_lag_ms(check) / 1000);
@@ -223,7 +225,9 @@ static bool find_again(struct fleet *fleet)
 
     if (json_count(fleet->listed))
         return rehearsal_batch(&fleet->rehearsal, &create, &machine, 1, NULL);
-    check_not_applicable(fleet->check, "the request whose response was lost created no machine");
+    check_not_applicable(fleet->check,
+                         "the check dropped the response to a `create` request, but that request had not created a "
+                         "machine");
     return false;
 }
 

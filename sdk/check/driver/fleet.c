@@ -182,7 +182,8 @@ static bool fail_unsettled(struct fleet *fleet, size_t number, const char *slot,
         return check_fail(check, "power",
                           "`power` must start or stop the machine as the field `on` requests, and `list` must then "
                           "report `running` or `stopped`",
-                          "%s is listed as %s after it was switched %s", name, state, is_running ? "off" : "on");
+                          "%s is listed as %s after the function `power` was asked to switch it %s", name, state,
+                          is_running ? "off" : "on");
     if (wanted != MEMORIES_STATE_READY || !is_running)
         return check_fail(check, "list", states, "machine %s is still listed in the state %s", name, state);
     if (!has_address || check->driver_depth == DRIVER_MACHINES)

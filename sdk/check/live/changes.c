@@ -44,7 +44,9 @@ static void expect_packages(struct live *live, json_object *bootstrap)
     json_each(installs ? NULL : json_get(bootstrap, "services"), service) {
         const char *program = json_string_at(json_get(service, "command"), 0);
         if (!strchr(program, '/') && !text_is_listed(program, of_every_node) && !strstr(config, program))
-            check_fail(live->check, "plan", "see nodes.md", "a service runs %s, but the bootstrap has no `packages`",
+            check_fail(live->check, "plan", "see nodes.md",
+                       "a service runs the program %s, but the node's bootstrap lists no `packages` that could "
+                       "install it",
                        program);
     }
 }
@@ -57,7 +59,7 @@ void live_deploy(struct live *live)
                        : own ? json_object_to_json_string_ext(own, JSON_C_TO_STRING_NOSLASHESCAPE)
                              : "{}";
     if (!check->plugin->ops.topology.status) {
-        check_skip(check, "without the slot status, the check can't determine whether the deployment works");
+        check_skip(check, "without the slot `status`, the check can't determine whether the deployment works");
         return;
     }
     memories_config *config = live_config(live, check->plugin->name, LIVE_NAME, text);
@@ -68,8 +70,8 @@ void live_deploy(struct live *live)
         live_did(live, "with the spec's firewall enforced, deploy", deployment) ? live_write(live) : NULL;
     if (problem)
         check_fail(check, "converge",
-                   "report done only when clients can be served, or fix the test command (--write, --read) or "
-                   "the `environment` that it uses",
+                   "make `converge` report done only when clients can be served, or fix the test commands "
+                   "(--write, --read) or the `environment` that they use",
                    "deploy has finished, but %s", problem);
     if (live_works(live, "after deploy"))
         json_each(json_get(live->scene.spec, "nodes"), node)
@@ -93,7 +95,7 @@ void live_plan(struct live *live)
 {
     if (update(live, NULL, false))
         check_fail(live->check, "plan", "make the spec depend only on the configuration",
-                   "the plan for an unchanged configuration is not empty");
+                   "the plan shows changes although the configuration is unchanged");
 }
 
 void live_stop(struct live *live)
@@ -102,9 +104,10 @@ void live_stop(struct live *live)
         !live_await(live, live_look, "after stop"))
         return;
     if (!json_says(live->status, "status", "stopped"))
-        check_fail(live->check, "status", NULL, "after stop, the reported status is not \"stopped\"");
+        check_fail(live->check, "status", NULL,
+                   "after the deployment was stopped, the reported status is not \"stopped\"");
     else if (live_did(live, "start", memories_start(live->context, live->id, 0, &live->error)))
-        live_works(live, "after stop and start");
+        live_works(live, "after the deployment was stopped and started");
 }
 
 void live_update(struct live *live)

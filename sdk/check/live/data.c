@@ -40,7 +40,8 @@ static void judge_revisions(struct live *live)
                 if (json_get_bool(copy, "current", false) &&
                     json_get_int(copy, "revision", INT64_MAX) <= live->revision)
                     check_fail(live->check, "status",
-                               "a copy that is `current` but has a lower `revision` is treated as data loss",
+                               "report a copy as `current` only if it has the latest `revision`; a current copy with a "
+                               "lower `revision` is treated as data loss",
                                "a copy of the data is reported as `current`, but lacks a write that was acknowledged");
     }
 }
@@ -58,7 +59,8 @@ void live_mark(struct live *live)
 {
     bool has_data = json_find_having(json_get(live->scene.spec, "nodes"), "data");
     if (!has_data && !live->write)
-        check_not_applicable(live->check, "the topology's nodes have no `data`");
+        check_not_applicable(live->check,
+                             "no node in the topology's spec declares `data`, so there is no data to test");
     else if (!live->write || !live->read)
         check_skip(live->check,
                    "the check can't test whether data is kept: pass --write and --read, or add `live_check` to the "
@@ -67,7 +69,8 @@ void live_mark(struct live *live)
         check_fail(live->check, "plan",
                    "declare `data` on the nodes that store data; otherwise such a node is replaced without a "
                    "warning",
-                   "the deployment stores the test values, so at least one node must declare `data`");
+                   "the deployment stores the check's test values, so at least one node in the spec must "
+                   "declare `data`");
     else if (json_get(live_current_copy(live), "revision"))
         judge_revisions(live);
     AUTO_JSON json_object *nodes = json_ref(json_get(live->scene.real, "nodes"));
@@ -175,7 +178,7 @@ void live_backup(struct live *live)
     live->id = COPY_NAME;
     if (live_did(live, "with new tokens and certificates, deploy --from",
                  is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
-        live_works(live, "in a new deployment from the backup"))
+        live_works(live, "in a new deployment that was created from the backup"))
         live_delete(live);
     memories_config_free(config);
 }
@@ -225,8 +228,8 @@ static const char *loss_is_told(struct live *live)
     json_each_member(json_get(live->scene.real, "data"), name, set)
         if (json_get_bool(set, "lost", false))
             return NULL;
-    return "the data loss is not detected: `data` must name the location of the data, and an empty copy must have a "
-           "`lineage` of null";
+    return "the plugin does not detect the data loss: each node's `data` must name the location of the "
+           "data, and the status must report an empty copy with a `lineage` of null";
 }
 
 /* Whether `start` succeeds is the topology's business: its programs may refuse to run without data. */
@@ -240,9 +243,10 @@ static bool start_empty(struct live *live)
         return false;
     if (json_get(live_current_copy(live), "lineage"))
         check_fail(live->check, "converge",
-                   "initialize new data only if the request has `never_worked`, during a restore, or if the "
-                   "data is marked `given_up`",
-                   "after all nodes have lost their data, new data was initialized");
+                   "initialize new data only in three cases: the request has `never_worked`, a restore is in "
+                   "progress, or the data is marked `given_up`",
+                   "after all nodes had lost their data, new data was initialized although no operator had "
+                   "accepted the loss");
     else if (json_says(live->status, "status", "running") && live_write(live))
         check_fail(live->check, "status", NULL,
                    "the data is lost and no test value can be written, but the reported status is \"running\"");

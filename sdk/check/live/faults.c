@@ -23,7 +23,7 @@ void live_requests(struct live *live)
     AUTO_JSON json_object *release = scene_release_request(&live->scene, "ready");
     json_set_bool(release, "check", true);
     check_try(live->check, check_slot("release"), NULL, release);
-    live_works(live, "after failed requests and a call of the slot `release` with `check` set");
+    live_works(live, "after simulated request failures and a dry run of the slot `release`");
 }
 
 /* ---- The processes of a node (docs/internals/local-node.md) ------------------------------------------------------ */
@@ -94,7 +94,8 @@ static const char *is_not_overstated(struct live *live)
         json_says(live->status, "status", "degraded") && json_find_true(json_get(live->status, "members"), "healthy");
     return is_up || !live->write || live_write(live)
                ? NULL
-               : "test values can be written, but the status is not \"degraded\" with a healthy member";
+               : "the deployment accepts test writes, so its status should be \"degraded\" with at least one "
+                 "healthy member, but it is not";
 }
 
 void live_hang(struct live *live)
@@ -198,8 +199,9 @@ void live_replace(struct live *live)
         if (!live_was_refused(live) && live_did(live, "heal --node", healed))
             replaced += live_works(live, "after a node was replaced");
     }
-    check_not_applicable(live->check,
-                         replaced ? NULL
-                                  : "no node can be removed, or no node has data that other nodes are known to have "
-                                    "too");
+    check_not_applicable(
+        live->check, replaced
+                         ? NULL
+                         : "the check could not replace any node: none can be removed, or none has data that is known "
+                           "to be on other nodes too");
 }

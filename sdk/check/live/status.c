@@ -35,8 +35,8 @@ const char *live_unlisted(struct live *live, json_object *holder)
         json_each_member(json_get(live->status, "data"), set_name, set)
             is_listed |= json_find(json_get(set, "copies"), "node", name) != NULL;
         if (!is_listed && json_count(json_get(node, "data")))
-            return live_say(live, "node %s has `data` in the spec, but the status does not list it under `copies`",
-                            name);
+            return live_say(
+                live, "node %s has `data` in the spec, but the status does not list that node under `copies`", name);
     }
     return NULL;
 }
@@ -45,7 +45,10 @@ static const char *copies_problem(struct live *live, const char *set, json_objec
 {
     const char *lineage = json_get_string(json_find_true(copies, "current"), "lineage");
     if (!lineage)
-        return live_say(live, "no copy of %s is `current` and has a `lineage`", set);
+        return live_say(live,
+                        "the status reports no copy of %s that is marked `current` and has a `lineage` (the data's "
+                        "identifier)",
+                        set);
     json_each(copies, copy) {
         const char *name = json_get_string(copy, "node");
         json_object *node = json_find(json_get(live->scene.spec, "nodes"), "name", name);
@@ -68,9 +71,10 @@ static const char *data_problem(struct live *live)
     json_object *data = json_get(live->status, "data"), *description = live->check->plugin->description;
     bool tells = json_get_bool(description, "tells_data", false);
     if (data && !tells)
-        return "the status has `data`, which is ignored without `tells_data` in the description";
+        return "the status has the field `data`, which is ignored unless the plugin's description sets "
+               "`tells_data`";
     if (tells && *live->mark && !json_first_entry(data) && !json_get_bool(description, "data_are_files", false))
-        return "the description has `tells_data`, but the status has no `data`";
+        return "the plugin's description sets `tells_data`, but the reported status has no field `data`";
     json_each_member(data, name, set)
         if (copies_problem(live, name, json_get(set, "copies")))
             return live->problem;
@@ -173,8 +177,8 @@ void live_expect_no_change(struct live *live, const char *slot, json_object *req
             return;
     }
     bool is_harmless = !live_read(live) && text_is_same(marks, live->marks);
-    (is_harmless ? check_advise : check_fail)(
-        live->check, slot, NULL,
-        "this slot should change no data in this situation, but each call changes the data's "
-        "revision");
+    (is_harmless ? check_advise
+                 : check_fail)(live->check, slot, NULL,
+                               "this slot should change no data in this situation, but each call changes the data's "
+                               "revision");
 }

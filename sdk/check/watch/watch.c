@@ -123,8 +123,8 @@ void watch_bytes(const struct memories_call *call, const char *place, const char
     pthread_mutex_unlock(&lock);
     if (name)
         report(call, RULE_SECRETS,
-               "this text is displayed or recorded, so put the secret's reference (secret:NAME) in it "
-               "instead of the value",
+               "use the secret's reference (secret:NAME) instead of its value in any text that is displayed "
+               "or recorded",
                "%s, or a part of it, is in %s", name, place);
 }
 
@@ -211,7 +211,8 @@ void watch_step(bool is_told_to_stop)
         atomic_store(&watched->cancel, 1);
     if (!is_told_to_stop || ++visit.late_steps < STEPS_MAX)
         return;
-    report(visit.call, RULE_CANCELLATION, "return when host->cancelled or host->stream returns non-zero",
+    report(visit.call, RULE_CANCELLATION,
+           "return from the slot as soon as host->cancelled or host->stream returns non-zero",
            "the plugin keeps running after it was cancelled");
     abandon_case();
 }
@@ -224,7 +225,7 @@ void watch_round(const struct memories_call *call)
     if (is_pure(call))
         report(call, RULE_PURE,
                "send requests in the slot `prepare`, and store the results in the `choices` that it returns",
-               "the plugin sent requests or ran commands");
+               "the plugin sent requests or ran commands in a slot that must have no side effects");
     watch_step(watched->cancel);
 }
 
@@ -232,7 +233,7 @@ void watch_script(const struct memories_call *call, const char *script)
 {
     if (script && strstr(script, CHECK_AWKWARD_TEXT))
         report(call, RULE_COMMANDS, "pass the text as a separate argument, or quote it",
-               "text supplied by the user is run as part of a script");
+               "the plugin inserts text supplied by the user into a shell script, where it could run as code");
 }
 
 void watch_node_request(const struct memories_call *call, uint32_t timeout_ms)
@@ -243,8 +244,10 @@ void watch_node_request(const struct memories_call *call, uint32_t timeout_ms)
                "a request's timeout is too long: a node that hangs would delay each status call by %u ms", timeout_ms);
     if (text_equals(call->slot, "restore") && !json_get_bool(call->plugin->description, "live_data", false))
         report(call, RULE_BACKUPS,
-               "write only to the request's `targets`, or declare `live_data` in the plugin's description",
-               "the plugin accesses the nodes during a restore");
+               "write only to the `targets` listed in the request, or set `live_data` in the plugin's "
+               "description if the plugin must restore to running nodes",
+               "the plugin contacts the nodes during a restore, although its description does not set "
+               "`live_data`");
 }
 
 void watch_failed_request(const char *identity)
@@ -261,7 +264,9 @@ void watch_failed_request(const char *identity)
     json_set_int(visit.failures, identity, rounds);
     /* Each operation of a batch may have the same question. */
     if (rounds > 1 && (size_t)rounds > visit.call->count)
-        report(visit.call, RULE_WAITING, "return immediately, or fail with MEMORIES_TRANSIENT: the core retries",
+        report(visit.call, RULE_WAITING,
+               "do not retry inside the plugin: return immediately, or fail with MEMORIES_TRANSIENT so that "
+               "the core retries",
                "the plugin repeats a failed request or command within one call");
     if (rounds == STEPS_MAX)
         abandon_case();

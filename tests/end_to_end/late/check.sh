@@ -27,7 +27,7 @@ fi
 echo "without update, a cluster could not be healed"
 install_lease 's/^def update(/def forget_secrets(/'
 expect 0 memories-plugin check --only prepare $lease
-contains "$out" "without the slot \`update\` that change also replaces the other nodes of a cluster"
+contains "$out" "because the plugin has no slot \`update\`, the other nodes of a cluster must then be replaced too"
 
 echo "mistakes"
 finds_mistake 's|"address_resource": "port/"|"address_resource": "nic/"|' \

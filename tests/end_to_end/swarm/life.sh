@@ -136,7 +136,7 @@ code=0
 wait "$failing" || code=$?
 failing=
 equal "$code" 1
-contains "$(cat "$test_dir/failing.err")" "0 of 1 tasks of service web run: "
+contains "$(cat "$test_dir/failing.err")" "0 of 1 tasks of service web are running: "
 expect 4 memories show failing
 machine_is_clean "$test_dir/failing.names"
 say "what can't run has failed, and left nothing"

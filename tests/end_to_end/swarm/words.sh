@@ -24,7 +24,7 @@ wait_until 60 status_tells &
 watcher=$!
 expect 1 memories deploy "$test_dir/swarm.yaml" --name words
 wait $watcher || fail "status has not told why web does not run"
-contains "$err" "web: 0 of 1 tasks of service web run: "
+contains "$err" "web: 0 of 1 tasks of service web are running: "
 contains "$err" "its last log lines:"
 equal "$(printf '%s\n' "$err" | sed -n '/its last log lines:/,$p' | grep -c no-such-option)" 1 # of one task alone
 case $err in *level=*) fail "the engine's lines are told too: $err" ;; esac

@@ -105,7 +105,7 @@ static int32_t check_placement(struct services *services, json_object *asked, si
     if (!services->workers && (text_equals(role, WORKERS) || text_begins_with(node, WORKERS)))
         return REFUSE(services, index, "placement",
                       "remove the service's `placement`, or raise config.swarm.worker_nodes",
-                      "service %s has to run on a worker, and the swarm has none", name_of(asked));
+                      "service %s has to run on a worker node, but the swarm has no worker nodes", name_of(asked));
     if (!node || has_node(services, node))
         return MEMORIES_OK;
     if (!services->workers)

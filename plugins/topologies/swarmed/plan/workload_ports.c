@@ -71,9 +71,11 @@ static int32_t add_published(struct spec *spec, json_object *program, json_objec
 {
     json_each(json_get(json_get(program, CONTAINER), "published"), port) {
         if (json_get(port, "address"))
-            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                               "remove the key: the other services can reach every port through this service's name",
-                               "a swarm can't publish a port on 127.0.0.1 only");
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
+                "remove the key `publish`: the other services can already reach every port of this service "
+                "by using the service's name",
+                "a swarm can't publish a port on 127.0.0.1 only");
         add_port(spec, entry, json_get_int(port, "port", 0), json_get_int(port, "target", 0));
     }
     return MEMORIES_OK;
@@ -110,11 +112,12 @@ static int32_t refuse_same_target(struct spec *spec, json_object *program, json_
     json_object *ports = json_get(entry, "ports"), *web = json_at(ports, 0);
     json_each_while(ports, port, json_get(entry, IMAGE_PORT))
         if (port != web && json_equal(json_get(port, "target"), json_get(web, "target")))
-            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                               "set `port` to the port on which the service serves HTTP",
-                               "service %s publishes its port %s, but the same port may also be the one on which the "
-                               "service serves its site",
-                               program_name(program), json_object_get_string(json_get(port, "target")));
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
+                "set `port` to the port on which the service serves HTTP",
+                "service %s lists its port %s under `publish`, but has no `port` key, so that same port may "
+                "also be the HTTP port of the service's site",
+                program_name(program), json_object_get_string(json_get(port, "target")));
     return MEMORIES_OK;
 }
 

@@ -19,13 +19,18 @@ static const struct refusal of_workload[] = {
       "data of a standalone deployment named shop to that database, make the same change in its file and run: "
       "memories update shop FILE. A swarm with another name can then reach the data with uses: "
       "[{name: db, database: shop}]" },
-    { "database_url", "a swarm reaches a database listed in `uses` only by TCP", "remove the key" },
+    { "database_url",
+      "the key `database_url` has no effect on a swarm, which reaches a database listed in `uses` "
+      "only by TCP",
+      "remove the key" },
     { "cache", "a swarm does not run a cache for its workload",
       "add the service cache: {image: \"redis:7\", volumes: [\"cache:/data\"]}, and the variable "
       "REDIS_URL: redis://cache:6379" },
     { "commands", "the programs of a swarm run in containers, so commands that run on the node would not affect them",
       "move the commands to the Dockerfile, to `build.command` or to `workload.release`" },
-    { "backup", "a swarm runs no commands before or after a backup: it stops the services that have volumes instead",
+    { "backup",
+      "a swarm does not support commands that run before or after a backup; instead, it stops the "
+      "services that have volumes during the backup",
       "remove the key, or write a dump with a scheduled job" },
 };
 
@@ -66,7 +71,8 @@ int32_t refuse_workload_keys(struct spec *spec, json_object *asked)
 
     if (!json_get_bool(json_get(spec->config, "update"), "overlap", true))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "remove the key",
-                           "a swarm replaces tasks one at a time, so two versions run at once during every update");
+                           "update.overlap can't be turned off on a swarm: tasks are replaced one at a time, so two "
+                           "versions run at once during every update");
 
     bool is_recipe = json_get(asked, "directory") && !images_has_own(asked);
     if (json_count(json_get(asked, "packages")) && !is_recipe)

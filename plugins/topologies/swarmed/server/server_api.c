@@ -157,8 +157,9 @@ const char *api_state_warning(struct swarm *swarm, const struct api_state *state
     if (!state->alone)
         return NULL;
     return swarm_format(swarm,
-                        SERVER_API " on %s has notes, but no sources and models: %s; see: memories "
-                                   "logs %s --service " SERVER_WORKER,
+                        SERVER_API
+                        " on %s serves the notes, but can't provide the configured sources and models: %s; see: "
+                        "memories logs %s --service " SERVER_WORKER,
                         state->alone->name, state->why_alone, swarm->deployment);
 }
 

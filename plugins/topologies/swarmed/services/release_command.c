@@ -290,7 +290,7 @@ int32_t release_command_follow(struct swarm *swarm)
         return code;
 
     if (!swarm->manager || swarm->problem) {
-        swarm_wait(swarm, "waiting for a manager that knows the state of the release command");
+        swarm_wait(swarm, "waiting for a swarm manager to report the state of the release command");
         if (swarm_waits_for_ms(swarm) < UNLED_MS)
             return MEMORIES_OK;
         return report_failure(swarm, &(struct release_job){ .outcome = RELEASE_UNKNOWN,

@@ -312,8 +312,8 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
     bool has_ended = tally->problem ? text_begins_with(tally->problem, "task: non-zero exit") : tally->has_completed;
     if (has_ended && json_get_bool(tally->service, "of_workload", false))
         return plugin_format(swarm->call,
-                             "the service's program exits, so look for the cause in its output; unless the "
-                             "deployment is deleted, the full output is available with: memories logs %s --service %s",
+                             "the service's program keeps exiting; look for the cause in its output. If the deployment "
+                             "still exists, show the full output with: memories logs %s --service %s",
                              swarm->deployment, name_of(tally));
     if (!tally->at || !text_begins_with(tally->problem, "network sandbox join failed"))
         return image_is_built(tally->service) ? "check config.server.sources and config.server.models" : otherwise;
@@ -323,7 +323,8 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
 
 static const char *failure_of(const struct tally *tally)
 {
-    return !tally->problem && tally->has_completed ? "the task's program exits (exit 0)" : tally->problem;
+    return !tally->problem && tally->has_completed ? "the task's program exits instead of staying running (exit 0)"
+                                                   : tally->problem;
 }
 
 /* A paused update continues only if the user asks for that, or if all tasks run: each attempt may cost one more
@@ -342,8 +343,8 @@ static int32_t check_update(struct swarm *swarm, const struct tally *tally)
     bool restarts = service_restart_at(swarm, name);
     /* Docker has not begun yet where no state is told. */
     if (!strcmp(state, "updating") || (tally->is_former && !*state && (restarts || was_updated_now(swarm, tally))))
-        swarm_wait(swarm, "service %s is being %s: %lld of %lld tasks run", name, restarts ? "restarted" : "updated",
-                   (long long)tally->running, (long long)tally->wanted);
+        swarm_wait(swarm, "service %s is being %s: %lld of %lld tasks are running", name,
+                   restarts ? "restarted" : "updated", (long long)tally->running, (long long)tally->wanted);
     if (strcmp(state, "paused"))
         return MEMORIES_OK;
     if (!was_updated_now(swarm, tally)) {
@@ -358,9 +359,10 @@ static int32_t check_update(struct swarm *swarm, const struct tally *tally)
         return MEMORIES_OK;
     }
     const char *said = json_get_string(json_get_object(tally->listed, "UpdateStatus"), "Message");
-    const char *hint = restarts ? plugin_format(swarm->call, "fix that problem, and continue with: memories resume %s",
-                                                swarm->deployment)
-                                : "check the service's image, command and variables";
+    const char *hint =
+        restarts ? plugin_format(swarm->call, "fix the cause of the failure, and continue with: memories resume %s",
+                                 swarm->deployment)
+                 : "check the service's image, command and variables";
     return plugin_fail(swarm->call, MEMORIES_FAILED, name, advice(swarm, tally, hint),
                        "the %s of service %s stopped at its first failure: %s", restarts ? "restart" : "update", name,
                        failure_of(tally) ? failure_of(tally)
@@ -455,10 +457,10 @@ static int32_t await_service(struct swarm *swarm, const struct tally *tally)
     if (problem && trying_for_ms(swarm, tally) > patience_ms(swarm, tally))
         return plugin_fail(swarm->call, MEMORIES_FAILED, name,
                            advice(swarm, tally, "check the service's image, command and placement"),
-                           "%lld of %lld tasks of service %s run: %s", (long long)tally->running,
+                           "%lld of %lld tasks of service %s are running: %s", (long long)tally->running,
                            (long long)tally->wanted, name, problem);
-    swarm_wait(swarm, "%lld of %lld tasks of service %s run%s%s", (long long)tally->running, (long long)tally->wanted,
-               name, problem ? ": " : "", problem ? problem : "");
+    swarm_wait(swarm, "%lld of %lld tasks of service %s are running%s%s", (long long)tally->running,
+               (long long)tally->wanted, name, problem ? ": " : "", problem ? problem : "");
     return MEMORIES_OK;
 }
 

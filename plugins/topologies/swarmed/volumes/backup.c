@@ -291,7 +291,8 @@ static json_object *list_warnings(const struct swarm *swarm)
         if (!problem)
             continue;
         if (json_add_format(warnings,
-                            "the image that service %s runs is not in %s: %s; keep an archive of that image too",
+                            "the image that service %s runs is not in the image archive %s: %s; keep an archive of the "
+                            "running image too",
                             json_get_string(service, "name"), json_get_string(service, "image_archive"), problem))
             return NULL;
     }

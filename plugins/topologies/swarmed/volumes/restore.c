@@ -54,7 +54,8 @@ static int32_t refuse_homeless(const struct restore *restore, const char *volume
         restore->call, MEMORIES_CONFLICT, volume,
         "bind the service that uses the volume to one node in the configuration (placement: {node: NAME}), or use "
         "the same number of nodes as in the backup",
-        "the backup contains volume %s from %zu node%s, such as %s, but the services need the volume on other nodes",
+        "the backup has the data of volume %s from %zu node%s, such as %s, but the services that use "
+        "this volume run on other nodes",
         volume, json_count(copies), json_count(copies) == 1 ? "" : "s", json_get_string(json_at(copies, 0), "node"));
 }
 

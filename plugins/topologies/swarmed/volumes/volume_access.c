@@ -122,16 +122,21 @@ static int32_t take_step(struct swarm *swarm, enum step step, const char *what, 
 
 int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list, size_t count, bool empties)
 {
-    return FIRST_FAILURE(take_step(swarm, REMOVE_CONTAINER, "remove the container of an earlier backup", list, count),
-                         empties ? volumes_empty(swarm, list, count) : 0,
-                         take_step(swarm, MAKE_IMAGE, "create an empty image", list, count),
-                         take_step(swarm, MAKE_CONTAINER, "create a container with the volumes", list, count));
+    return FIRST_FAILURE(
+        take_step(swarm, REMOVE_CONTAINER, "remove the temporary container that an earlier backup left behind", list,
+                  count),
+        empties ? volumes_empty(swarm, list, count) : 0,
+        take_step(swarm, MAKE_IMAGE, "create the empty Docker image that is used to access the volumes", list, count),
+        take_step(swarm, MAKE_CONTAINER, "create a temporary container that mounts the volumes", list, count));
 }
 
 int32_t volume_access_close(struct swarm *swarm, const struct volume_access *list, size_t count)
 {
-    int32_t code = take_step(swarm, REMOVE_CONTAINER, "remove the container with the volumes", list, count);
-    return code ? code : take_step(swarm, REMOVE_IMAGE, "remove an empty image", list, count);
+    int32_t code =
+        take_step(swarm, REMOVE_CONTAINER, "remove the temporary container that mounts the volumes", list, count);
+    return code ? code
+                : take_step(swarm, REMOVE_IMAGE, "remove the empty Docker image that was used to access the volumes",
+                            list, count);
 }
 
 /* ---- Leftovers ---- */

@@ -104,7 +104,7 @@
       "set config.swarm.worker_nodes and config.swarm.min_nodes to at least 1, or remove "
       "scaling.target_cpu_utilization" },
     { "swarmed", "swarm: {worker_nodes: 0}\nservices: [{name: a, image: x, placement: {role: worker}}]",
-      "config.services[0].placement", "service a has to run on a worker, and the swarm has none",
+      "config.services[0].placement", "service a has to run on a worker node, but the swarm has no worker nodes",
       "remove the service's `placement`, or raise config.swarm.worker_nodes" },
     { "swarmed", "swarm: {address_pool: 172.30.0.0/21}", "config.swarm.address_pool",
       "expected a block of IPv4 addresses of /20 or larger, found \"172.30.0.0/21\"",

@@ -63,7 +63,7 @@ START_TEST(a_swarm_is_formed_step_by_step)
     ck_assert_pstr_eq(strstr(log, "network"),
                       "network memories\ncreate memories-api, create memories-worker, create memories-db\n");
     fake_swarm_pass();
-    expect_step("0 of 1 tasks of service memories-db run", "");
+    expect_step("0 of 1 tasks of service memories-db are running", "");
     json_object *result = swarmed_call(swarmed->converge);
     ck_assert_str_eq(
         json_object_to_json_string_ext(result, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
@@ -844,7 +844,7 @@ START_TEST(docker_watches_a_new_version_for_as_long_as_is_asked)
     ck_assert_int_eq(json_get_int(member_of_service("web", "UpdateConfig"), "Monitor", 0), 30000000000);
     /* Docker has not begun yet. */
     swarmed_elapsed_ms = 100;
-    expect_wait("service web is being updated: 2 of 1 tasks run");
+    expect_wait("service web is being updated: 2 of 1 tasks are running");
 }
 END_TEST
 
@@ -894,7 +894,7 @@ START_TEST(a_new_task_that_no_node_takes_fails_the_update)
     ck_assert(!json_set_string(json_set_new_object(fake_service("web"), "UpdateStatus"), "State", "updating"));
     swarmed_elapsed_ms = 31000;
     fake_host_set_now(STARTED_MS + 30000);
-    expect_wait("service web is being updated: 2 of 2 tasks run");
+    expect_wait("service web is being updated: 2 of 2 tasks are running");
     fake_host_set_now(STARTED_MS + 30001);
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
                      "no node can run the new task of service web: no suitable node");
@@ -1038,7 +1038,7 @@ START_TEST(an_update_is_waited_for)
 {
     swarmed_open_formed(1, 2, ONE_SERVICE);
     ck_assert(!json_set_string(json_set_new_object(fake_service("web"), "UpdateStatus"), "State", "updating"));
-    expect_step("service web is being updated: 2 of 2 tasks run", "");
+    expect_step("service web is being updated: 2 of 2 tasks are running", "");
     swarmed_until_done(swarmed->converge, 1);
 }
 END_TEST
@@ -1051,14 +1051,15 @@ START_TEST(an_update_that_fails_is_an_error)
     swarmed_plan(1, 2, "'services':[{'name':'web','image':'web:2','replicas':2}]");
     expect_step("1 service is being created", "update web\n");
     swarmed_elapsed_ms = 5000;
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     expect_error(
         MEMORIES_FAILED, "web",
         "the update of service web stopped at its first failure: starting container failed: exec: \"/web\": not found",
         "check the service's image, command and variables");
     expect_log("");
     /* What made it fail may be gone by then. Other commands do not risk one more task. */
-    static const char wait[] = "0 of 2 tasks of service web run: starting container failed: exec: \"/web\": not found";
+    static const char wait[] =
+        "0 of 2 tasks of service web are running: starting container failed: exec: \"/web\": not found";
     fake_swarm.now_ms += 60000;
     swarmed_elapsed_ms = 0;
     swarmed_reason = "heal";
@@ -1092,7 +1093,7 @@ START_TEST(a_service_is_restarted_once)
     expect_wait("2 services are being created");
     expect_log("update web\n");
     /* Docker has not begun: what runs is what is to be replaced. */
-    expect_step("service web is being restarted: 2 of 2 tasks run", "");
+    expect_step("service web is being restarted: 2 of 2 tasks are running", "");
     swarmed_until_done(swarmed->converge, 10);
     expect_log("");
     ck_assert_int_eq(restarts_of("web"), 1);
@@ -1118,7 +1119,7 @@ START_TEST(a_restart_that_fails_is_an_error)
     swarmed_set_request("{'restart':{'service':'web','at':'2026-02-25T12:34:56.000Z'}}");
     expect_step("1 service is being created", "update web\n");
     swarmed_elapsed_ms = 5000;
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     const struct memories_error_detail *error = swarmed_fails(swarmed->converge, MEMORIES_FAILED);
     ck_assert_str_eq(error->message,
                      "the restart of service web stopped at its first failure: task: non-zero exit (1)");
@@ -1134,11 +1135,11 @@ START_TEST(a_service_that_always_fails_is_an_error_after_a_while)
     fake_swarm.failure = "task: non-zero exit (1)";
     swarmed_plan(1, 2, ONE_SERVICE);
     expect_step("1 service is being created", "network memories\ncreate web\n");
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     swarmed_elapsed_ms = 30000;
-    expect_step("0 of 2 tasks of service web run: task: non-zero exit (1)", "");
+    expect_step("0 of 2 tasks of service web are running: task: non-zero exit (1)", "");
     swarmed_elapsed_ms = 30001;
-    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: task: non-zero exit (1)",
+    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web are running: task: non-zero exit (1)",
                  "check the service's image, command and placement");
 }
 END_TEST
@@ -1167,13 +1168,13 @@ START_TEST(a_network_that_is_stuck_is_named_with_its_node)
     fake_swarm.failure = "network sandbox join failed: error creating vxlan interface: file exists";
     swarmed_plan(1, 1, "'services':[{'name':'web','image':'web:1','replicas':1,'placement':{'node':'worker-1'}}]");
     expect_step("1 service is being created", "network memories\ncreate web\n");
-    expect_step("0 of 1 tasks of service web run", "");
+    expect_step("0 of 1 tasks of service web are running", "");
     swarmed_elapsed_ms = 30001;
-    expect_error(
-        MEMORIES_FAILED, "web",
-        "0 of 1 tasks of service web run: network sandbox join failed: error creating vxlan interface: file exists",
-        "Docker's network on worker-1 is stuck; replace the node: memories heal swarmed-local-20260225-123456 "
-        "--node worker-1");
+    expect_error(MEMORIES_FAILED, "web",
+                 "0 of 1 tasks of service web are running: network sandbox join failed: error creating vxlan "
+                 "interface: file exists",
+                 "Docker's network on worker-1 is stuck; replace the node: memories heal swarmed-local-20260225-123456 "
+                 "--node worker-1");
 }
 END_TEST
 
@@ -1185,11 +1186,11 @@ START_TEST(nodes_that_come_back_bring_failed_tasks)
     swarmed_plan(1, 2, ONE_SERVICE);
     swarmed_reason = "start";
     expect_step("1 service is being created", "network memories\ncreate web\n");
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     swarmed_elapsed_ms = 120000;
-    expect_step("0 of 2 tasks of service web run: task: non-zero exit (255)", "");
+    expect_step("0 of 2 tasks of service web are running: task: non-zero exit (255)", "");
     swarmed_elapsed_ms = 120001;
-    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: task: non-zero exit (255)",
+    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web are running: task: non-zero exit (255)",
                  "check the service's image, command and placement");
 }
 END_TEST
@@ -1202,10 +1203,10 @@ START_TEST(an_engine_that_was_restarted_may_miss_containers)
     fake_swarm.failure = _i ? "error while removing network: unknown network memories id 0j9f1g1gnl95bptd145m2fyxo"
                             : "No such container: web.1.vv775zdsl6wzloguxlizlacmu";
     char message[200];
-    snprintf(message, sizeof message, "0 of 2 tasks of service web run: %s", fake_swarm.failure);
+    snprintf(message, sizeof message, "0 of 2 tasks of service web are running: %s", fake_swarm.failure);
     swarmed_plan(1, 2, ONE_SERVICE);
     expect_step("1 service is being created", "network memories\ncreate web\n");
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     swarmed_elapsed_ms = 120000;
     expect_step(message, "");
     swarmed_elapsed_ms = 120001;
@@ -1221,10 +1222,10 @@ START_TEST(a_node_that_is_not_available_is_waited_for)
     fake_swarm.failure =
         !_i ? "no suitable node (2 nodes not available for new tasks)" : "1 node not available for new tasks";
     char message[200];
-    snprintf(message, sizeof message, "0 of 2 tasks of service web run: %s", fake_swarm.failure);
+    snprintf(message, sizeof message, "0 of 2 tasks of service web are running: %s", fake_swarm.failure);
     swarmed_plan(1, 2, ONE_SERVICE);
     expect_step("1 service is being created", "network memories\ncreate web\n");
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     swarmed_elapsed_ms = 120000;
     expect_step(message, "");
     swarmed_elapsed_ms = 120001;
@@ -1243,17 +1244,17 @@ START_TEST(what_failed_before_an_update_does_not_fail_it)
     fake_swarm.failure = "No such container: web.1";
     swarmed_plan(1, 2, ONE_SERVICE);
     expect_step("1 service is being created", "network memories\ncreate web\n");
-    expect_step("0 of 2 tasks of service web run", "");
-    expect_step("0 of 2 tasks of service web run: No such container: web.1", "");
+    expect_step("0 of 2 tasks of service web are running", "");
+    expect_step("0 of 2 tasks of service web are running: No such container: web.1", "");
     for (size_t i = 0; i < json_count(fake_swarm.tasks); i++)
         ck_assert(
             !json_set_string(json_get(json_at(fake_swarm.tasks, i), "Status"), "Timestamp", "2026-02-25T12:33:00Z"));
     ck_assert(!json_set_string(fake_service("web"), "UpdatedAt", STARTED));
     swarmed_elapsed_ms = 200000;
     fake_host_set_now(STARTED_MS + 30000);
-    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web are running", "");
     fake_host_set_now(STARTED_MS + 30001);
-    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: No such container: web.1",
+    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web are running: No such container: web.1",
                  "check the service's image, command and placement");
 }
 END_TEST
@@ -1270,10 +1271,10 @@ START_TEST(the_time_that_nodes_took_to_come_is_not_the_services)
     ck_assert(!json_set_string(fake_listed("worker-2"), "CreatedAt", "2026-02-25T12:34:56.123456789Z"));
     ck_assert(!json_set_string(fake_listed("worker-1"), "UpdatedAt", "2026-02-25T12:40:00.123456789Z"));
     swarmed_elapsed_ms = 300000;
-    expect_step("0 of 2 tasks of service web run", "");
-    expect_step("0 of 2 tasks of service web run: task: non-zero exit (255)", "");
+    expect_step("0 of 2 tasks of service web are running", "");
+    expect_step("0 of 2 tasks of service web are running: task: non-zero exit (255)", "");
     fake_host_set_now(1772022926124);
-    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: task: non-zero exit (255)",
+    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web are running: task: non-zero exit (255)",
                  "check the service's image, command and placement");
 }
 END_TEST
@@ -1298,9 +1299,9 @@ START_TEST(a_service_without_room_is_an_error_in_the_end)
 {
     take_a_node_away();
     swarmed_elapsed_ms = 9999;
-    expect_step("2 of 3 tasks of service web run: " NO_ROOM, "");
+    expect_step("2 of 3 tasks of service web are running: " NO_ROOM, "");
     swarmed_elapsed_ms = 120001;
-    expect_error(MEMORIES_FAILED, "web", "2 of 3 tasks of service web run: " NO_ROOM,
+    expect_error(MEMORIES_FAILED, "web", "2 of 3 tasks of service web are running: " NO_ROOM,
                  "check the service's image, command and placement");
 }
 END_TEST
@@ -1311,7 +1312,7 @@ START_TEST(a_task_that_docker_overlooked_is_scheduled_anew)
     take_a_node_away();
     swarmed_elapsed_ms = 10000;
     fake_swarm.now_ms += 1000000;
-    expect_step("2 of 3 tasks of service web run: " NO_ROOM, "update web\n");
+    expect_step("2 of 3 tasks of service web are running: " NO_ROOM, "update web\n");
     json_object *task = json_get_object(json_get_object(fake_service("web"), "Spec"), "TaskTemplate");
     ck_assert_int_eq(json_get_int(task, "ForceUpdate", 0), 1);
     /* Once is enough, */
@@ -1365,7 +1366,7 @@ START_TEST(a_task_that_fails_is_not_scheduled_anew)
     expect_step("1 service is being created", "network memories\ncreate web\n");
     fake_swarm_pass();
     swarmed_elapsed_ms = 20000;
-    expect_step("0 of 2 tasks of service web run: task: non-zero exit (1)", "");
+    expect_step("0 of 2 tasks of service web are running: task: non-zero exit (1)", "");
 }
 END_TEST
 

@@ -273,7 +273,8 @@ START_TEST(a_lost_worker_is_noticed_without_the_port)
     fake_server = (struct fake_server){ .state = "ready\twaiting: no route", .is_closed = true };
     json_object *status = swarmed_call(swarmed->status);
     ck_assert_str_eq(json_get_string(status, "status"), "degraded");
-    expect_in(json_object_to_json_string(status), "has notes, but no sources and models: no route");
+    expect_in(json_object_to_json_string(status),
+              "serves the notes, but can't provide the configured sources and models: no route");
 }
 END_TEST
 

@@ -228,7 +228,8 @@ static const struct {
     { of_worker_2, 0, "" },
     { of_worker_9, 0, "" }, /* the only one, and there is one place for it */
     { of_two_others, MEMORIES_CONFLICT,
-      "the backup contains volume data from 2 nodes, such as worker-8, but the services need the volume" },
+      "the backup has the data of volume data from 2 nodes, such as worker-8, but the services that use this volume "
+      "run" },
     { of_all, 0,
       "1 of 3 copies of volume cache are skipped: they come from nodes on which no service that uses the volume runs" },
     { of_nobody, MEMORIES_CONFLICT, "no configured service uses any of the backup's volumes" },
