@@ -65,9 +65,9 @@ static int set_time(const struct program *program, char **time_text, const char 
     free(*time_text);
     *time_text = when_parse(value, time(NULL));
     if (!*time_text)
-        return report_usage(
-            program, "--%s: \"%s\" is not a time: write 2026-02-25T12:00:00Z, 2026-02-25, now, -1h or \"30m ago\"",
-            name, value);
+        return report_usage(program,
+                            "--%s: \"%s\" is not a time: write 2026-02-25T12:00:00Z, 2026-02-25, now, -1h or \"30m ago\"",
+                            name, value);
     return GO_ON;
 }
 
@@ -237,8 +237,7 @@ static int read_as_before(struct option_set options, bool stop_at_argument, int 
 }
 
 /* Reads options up to the end, or up to the first argument. */
-static int read_options(struct program *program, struct option_set options, bool stop_at_argument, int argc,
-                        char **argv)
+static int read_options(struct program *program, struct option_set options, bool stop_at_argument, int argc, char **argv)
 {
     int code = GO_ON, id;
     optind = 0;
@@ -256,12 +255,9 @@ static int check_combinations(const struct program *program)
     static const struct {
         enum option_id one, other;
     } exclusive[] = {
-        { OPTION_PLOT, OPTION_JSON },
-        { OPTION_SPEC, OPTION_RESOURCES },
-        { OPTION_SPEC, OPTION_CALLS },
-        { OPTION_RESOURCES, OPTION_CALLS },
-        { OPTION_QUIET, OPTION_EVENTS },
-        { OPTION_TIMEOUT, OPTION_NO_WAIT },
+        { OPTION_PLOT, OPTION_JSON },        { OPTION_SPEC, OPTION_RESOURCES },
+        { OPTION_SPEC, OPTION_CALLS },       { OPTION_RESOURCES, OPTION_CALLS },
+        { OPTION_QUIET, OPTION_EVENTS },     { OPTION_TIMEOUT, OPTION_NO_WAIT },
         { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
         { OPTION_LOG_FOLLOW, OPTION_UNTIL },
         { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },

@@ -202,7 +202,7 @@ class Reference:
         if not description:
             self.undescribed.append(f"{self.page}(5): the key {path} has no description in its schema")
         elif other := self.earlier(schema, "description", path):
-            self.lines.append(prose(f"See {other}."))
+            self.lines.append(prose(f"For the meaning and the values of this key, see {other}."))
             return
 
         text = [description.removesuffix(".") + "."] if description else []

@@ -27,7 +27,7 @@ static int print_backup(const struct program *program, json_object *backup, bool
     print_field("Backup", json_get_string(backup, "file"));
     print_field("Bytes", json_object_get_string(json_get(backup, "bytes")));
     if (json_get_bool(backup, "sealed", false))
-        print_field("Sealed", has_own_passphrase ? "yes; the backup can't be restored without its passphrase"
+        print_field("Sealed", has_own_passphrase ? "yes; it can't be restored without its passphrase"
                                                  : "yes, with the passphrase of the shared state");
     print_other_fields(backup, known);
     json_each_string(json_get_array(backup, "not_backed_up"), line)
@@ -167,6 +167,6 @@ int run_backups(struct program *program)
         text_put_line(stdout, archive ? "\nBackups: " : "Backups: ", folder);
     else if (!archive)
         text_put_line(stdout, folder ? "No backups in " : "No backups: ",
-                      folder ? folder : "the deployment's configuration lacks the key `backup`");
+                      folder ? folder : "its configuration lacks the key `backup`");
     return code == EXIT_OK ? print_entries(program, files, "FILE", "name") : code;
 }

@@ -84,8 +84,8 @@ void status_print_holder(json_object *json)
         text_format_line(stdout, "In progress: ", "the %s is %s (process %lld, since %s)",
                          json_get_string(holder, "program"), reason, pid, since);
     else
-        text_format_line(stdout, "In progress: ", "process %lld of %s@%s has been changing this deployment since %s",
-                         pid, json_get_string(holder, "user"), json_get_string(holder, "host"), since);
+        text_format_line(stdout, "In progress: ", "process %lld of %s@%s changes it since %s", pid,
+                         json_get_string(holder, "user"), json_get_string(holder, "host"), since);
 }
 
 int status_print_members(const struct program *program, json_object *members)

@@ -104,11 +104,9 @@ static bool release_all(struct executor *executor)
     if (!executor->held || executor->failing)
         return false;
     release(executor, NULL);
-    struct engine_event event = {
-        .kind = MEMORIES_EVENT_WARNING,
-        .text = "all nodes are changed at the same time, because a resource that "
-                "they all depend on is also being changed"
-    };
+    struct engine_event event = { .kind = MEMORIES_EVENT_WARNING,
+                                  .text = "all nodes are changed at the same time, because a resource that "
+                                          "they all depend on is also being changed" };
     if (engine->on_event)
         engine->on_event(&event, engine->user_data);
     return true;

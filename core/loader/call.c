@@ -113,8 +113,8 @@ static memories_error *defect_error(const struct memories_call *call, const char
 {
     memories_error *error = NULL;
     AUTO_FREE char *text = text_vformat(format, arguments);
-    error_set(&error, MEMORIES_INTERNAL, "the plugin %s %s is defective: slot %s %s",
-              plugin_kind_name(call->plugin->kind), call->plugin->name, call->slot, text ? text : "broke a rule");
+    error_set(&error, MEMORIES_INTERNAL, "the plugin %s %s is defective: slot %s %s", plugin_kind_name(call->plugin->kind),
+              call->plugin->name, call->slot, text ? text : "broke a rule");
     error_where(&error, "%s", call->plugin->path ? call->plugin->path : call->plugin->name);
     error_hint(&error, "report this to the plugin's author%s%s; the configuration is not at fault",
                call->plugin->homepage ? ": " : "", call->plugin->homepage ? call->plugin->homepage : "");
@@ -360,7 +360,7 @@ void operation_answer_clear(struct operation_answer *answer)
 /* Gives an error to each operation without an answer: the error of the whole batch, or that the plugin has forgotten
  * it. Returns their number. */
 static size_t answer_the_rest(const struct plugin *plugin, const struct invocation *invocation,
-                              struct operation_answer *answers, const memories_error *failure)
+                            struct operation_answer *answers, const memories_error *failure)
 {
     const struct memories_call call = { .plugin = plugin, .slot = invocation->slot_name };
     size_t forgotten = 0;

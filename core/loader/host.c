@@ -139,8 +139,7 @@ static memories_error *take_detail(struct memories_call *call, const struct memo
         return NULL;
     }
     if (detail->code >= 0 || detail->code < MEMORIES_INTERNAL) {
-        call_defect(call,
-                    "reported an error with code %d, which is not an error code of memories/plugin.h (message: %s)",
+        call_defect(call, "reported an error with code %d, which is not an error code of memories/plugin.h (message: %s)",
                     detail->code, detail->message ? detail->message : "none");
         return NULL;
     }
@@ -274,8 +273,7 @@ static int32_t send_requests(struct memories_call *call, const struct memories_h
 static void learn_time(struct memories_call *call, const struct memories_http_request *request,
                        const struct memories_http_response *response)
 {
-    int64_t date_ms =
-        call->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !request->identity ? http_date_ms(request, response) : 0;
+    int64_t date_ms = call->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !request->identity ? http_date_ms(request, response) : 0;
     enum clock_lesson lesson = date_ms ? clock_learn(date_ms) : CLOCK_AGREES;
     if (lesson == CLOCK_AGREES)
         return;
@@ -411,8 +409,8 @@ static int32_t host_operation_result(struct memories_call *call, size_t index, u
         return answer_with_defect(
             call, index,
             call_defect_error(call, "returned invalid outputs for %s: %s", key, memories_error_message(reason)));
-    return answer(call, index,
-                  &(struct operation_answer){ .state = state, .poll_after_ms = poll_after_ms, .outputs = document });
+    return answer(call, index, &(struct operation_answer){
+                                   .state = state, .poll_after_ms = poll_after_ms, .outputs = document });
 }
 
 static int32_t host_operation_failed(struct memories_call *call, size_t index,

@@ -353,8 +353,7 @@ static enum load_failure load_module(const char *path, const struct plugin_file_
 /* What is done with a file. */
 enum opening { OPEN_MAPPED, OPEN_READY, OPEN_ISOLATED };
 
-static enum load_failure open_file(const char *path, enum opening opening, struct module **module,
-                                   memories_error **error)
+static enum load_failure open_file(const char *path, enum opening opening, struct module **module, memories_error **error)
 {
     struct stat info;
     struct plugin_file_name file;

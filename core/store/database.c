@@ -128,7 +128,8 @@ int database_error(struct store *store, const char *doing, memories_error **erro
 
 int database_execute(struct store *store, const char *sql, const char *doing, memories_error **error)
 {
-    return sqlite3_exec(store->database, sql, NULL, NULL, NULL) == SQLITE_OK ? 0 : database_error(store, doing, error);
+    return sqlite3_exec(store->database, sql, NULL, NULL, NULL) == SQLITE_OK ? 0
+                                                                             : database_error(store, doing, error);
 }
 
 static int read_version(struct store *store, int *version, memories_error **error)

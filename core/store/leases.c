@@ -251,7 +251,8 @@ static int take_lease(struct store *store, const char *deployment, json_object *
         taken->deployment = strdup(deployment);
     int failed = taken && taken->deployment ? 0 : error_no_memory(error);
     if (!failed)
-        failed = TRANSACTION(store, COMMIT_LEASE, take(store, record, taken, purpose, ttl_ms, error), error);
+        failed = TRANSACTION(store, COMMIT_LEASE, take(store, record, taken, purpose, ttl_ms, error),
+                             error);
     if (failed) {
         if (taken)
             lease_free(taken);

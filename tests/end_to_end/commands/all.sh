@@ -203,7 +203,7 @@ wait_until 60 is_resuming
 expect 5 memories stop slow
 contains "$err" "is being worked on by process $resumed of $(id -un) on $(uname -n), which started its work at 20"
 expect 0 memories status slow
-contains "$out" "In progress: process $resumed of $(id -un)@$(uname -n) has been changing this deployment since 20"
+contains "$out" "In progress: process $resumed of $(id -un)@$(uname -n) changes it since 20"
 case $out in *Interrupted*) fail "it goes on: $out" ;; esac
 : >"$test_dir/go"
 wait "$resumed" || fail "resume ended with $?: $(cat "$test_dir/resumed")"

@@ -245,9 +245,9 @@ int32_t swarmed_plan(struct memories_call *call, const char *request)
     if (code)
         return code;
     read_wish(&wish, &spec);
-    code = FIRST_FAILURE(
-        check_bounds(&wish), check_address_pool(&wish), plan_workload(&workload, &spec, wish.managers + wish.workers),
-        plan_services(&spec, wish.managers, wish.workers, wish.engine_port), registry_plan(&spec), add_network(&wish));
+    code = FIRST_FAILURE(check_bounds(&wish), check_address_pool(&wish), plan_workload(&workload, &spec, wish.managers + wish.workers),
+                         plan_services(&spec, wish.managers, wish.workers, wish.engine_port), registry_plan(&spec),
+                         add_network(&wish));
     if (code)
         return code;
     spec_require_isolation(&spec);

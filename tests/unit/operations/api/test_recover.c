@@ -201,8 +201,7 @@ END_TEST
 START_TEST(a_provider_that_finds_nothing_says_so)
 {
     api_deploy("{fake_nodes: 1}");
-    struct plugin *provider =
-        (struct plugin *)loader_open(MEMORIES_PLUGIN_PROVIDER, "fake", api_plugin_path(), NULL, NULL);
+    struct plugin *provider = (struct plugin *)loader_open(MEMORIES_PLUGIN_PROVIDER, "fake", api_plugin_path(), NULL, NULL);
     ck_assert_ptr_nonnull(provider);
     provider->ops.provider.discover = NULL;
     api_lose_store(); /* with a new context, which finds the plugin as it is now */

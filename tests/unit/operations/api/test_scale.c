@@ -286,8 +286,8 @@ END_TEST
 /* The topology's check comes before anything is on record. */
 START_TEST(a_refused_check_leaves_all_as_it_was)
 {
-    static const char *const members[] = { "config",     "spec",       "choices", "resources",
-                                           "membership", "generation", "status",  "scaled" };
+    static const char *const members[] = { "config", "spec", "choices", "resources", "membership", "generation",
+                                           "status", "scaled" };
     char *before[ARRAY_COUNT(members)];
     api_deploy("{fake_nodes: 3, fake_release_refused: true}");
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
@@ -324,7 +324,8 @@ START_TEST(an_error_in_between_is_resumed)
     ck_assert_int_eq(remove(file), 0);
     api_events();
     expect_resumed();
-    ck_assert_str_eq(api_events(), "release: resume: node3 of node1 node2 node3\ndelete node/node3\nconverge\n");
+    ck_assert_str_eq(api_events(),
+                     "release: resume: node3 of node1 node2 node3\ndelete node/node3\nconverge\n");
     ck_assert_str_eq(api_nodes(), "node1 node2");
 }
 END_TEST
@@ -425,7 +426,8 @@ START_TEST(an_update_may_bring_and_take_nodes)
     expect_updated("{fake_nodes: 2, fake_witnesses: 2, fake_content: new, fake_max_unavailable: 1}");
     const char *events = api_events();
     /* Nothing else changes before the nodes that go have gone. */
-    ck_assert_msg(!strncmp(events, "release: update: node3 of node1 node2 witness1 node3\ndelete node/node3\n",
+    ck_assert_msg(!strncmp(events,
+                           "release: update: node3 of node1 node2 witness1 node3\ndelete node/node3\n",
                            strlen("release: update: node3 of node1 node2 witness1 node3\ndelete node/node3\n")),
                   "%s", events);
     /* The changed nodes take turns; the new one comes at any moment of that. */
@@ -448,9 +450,9 @@ START_TEST(who_came_when_is_remembered)
     ck_assert_str_eq(api_joined(), "{\"node3\":[\"node1\",\"node2\",\"node3\"],"
                                    "\"node4\":[\"node1\",\"node2\",\"node3\",\"node4\"]}");
     /* The topology has planned with it. */
-    ck_assert_ptr_nonnull(strstr(
-        api_recorded("spec"), "\"fake_founders\":[\"node1\",\"node2\"],\"fake_joined\":{\"node3\":[\"node1\",\"node2\","
-                              "\"node3\"],\"node4\":[\"node1\",\"node2\",\"node3\",\"node4\"]}"));
+    ck_assert_ptr_nonnull(strstr(api_recorded("spec"),
+                                 "\"fake_founders\":[\"node1\",\"node2\"],\"fake_joined\":{\"node3\":[\"node1\",\"node2\","
+                                 "\"node3\"],\"node4\":[\"node1\",\"node2\",\"node3\",\"node4\"]}"));
     /* It is kept when nobody comes or goes, */
     expect_updated("{fake_nodes: 4, fake_content: new}");
     ck_assert_str_eq(api_joined(), "{\"node3\":[\"node1\",\"node2\",\"node3\"],"

@@ -1235,8 +1235,7 @@ START_TEST(a_wait_lists_the_members_that_it_needs)
 
     const char *text = json_object_to_json_string(request);
     ck_assert_int_eq(awaited[_i].action ? ops->act(call, text) : ops->converge(call, text), MEMORIES_OK);
-    ck_assert_str_eq(json_object_to_json_string(json_get(fake_call_result(call), "waiting_on")),
-                     awaited[_i].waiting_on);
+    ck_assert_str_eq(json_object_to_json_string(json_get(fake_call_result(call), "waiting_on")), awaited[_i].waiting_on);
 }
 END_TEST
 

@@ -728,8 +728,7 @@ START_TEST(an_image_that_can_not_be_loaded_is_an_error)
 {
     swarmed_open(1, 1, "");
     expect_step("initializing the swarm on manager-1", "init manager-1\n");
-    fake_swarm_refuse("load worker-1", _i ? 500 : 200,
-                      _i ? "no space left on device" : "\",\"errorDetail\":\"no space left");
+    fake_swarm_refuse("load worker-1", _i ? 500 : 200, _i ? "no space left on device" : "\",\"errorDetail\":\"no space left");
     expect_error(
         MEMORIES_FAILED, "worker-1",
         _i ? "worker-1 can't load the image memories-server: HTTP status 500: no space left on device"
