@@ -56,6 +56,7 @@ static int keep_counts(const struct session *session, json_object *release, memo
         failed = assignment ? memories_config_set(&config, assignment, error) : error_no_memory(error);
     }
     json_object_put(config.typed); /* numbers need no schema to be read */
+    json_object_put(config.set_paths);
     return failed;
 }
 
