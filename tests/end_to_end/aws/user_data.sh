@@ -97,7 +97,7 @@ equal "$(has_launcher)" False
 contains "$err" "a rolling restart gives the nodes this version's instructions"
 
 # A first deployment is checked with what its first heal and rotation add.
-told_bytes() { printf '%s\n' "$err" | sed -n 's/.* takes \([0-9]*\) bytes compressed.*/\1/p'; }
+told_bytes() { printf '%s\n' "$err" | sed -n 's/.* is \([0-9]*\) bytes compressed.*/\1/p'; }
 with_filling full 12000
 expect 3 memories plan full.yaml --set postgres.nodes=5
 first=$(told_bytes)

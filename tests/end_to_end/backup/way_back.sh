@@ -63,7 +63,7 @@ deploy() {
     expect 0 memories deploy one.yaml --name one
     data=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/node1/data)
 }
-has_come() { [ "$(memories events one | matching -c "watchdog: starting")" = "$1" ]; }
+has_come() { [ "$(memories events one | matching -c "watchdog: restarting")" = "$1" ]; }
 has_starts() { [ "$(wc -l <"$data/starts")" = "$1" ]; }
 
 echo "on this machine"

@@ -545,7 +545,7 @@ class Settings(Case):
                               ("check: expected", [self.route(check="/a\n b")]),
                               ("has a health check", [self.route(protocol="tcp", primary_check_port=1)]),
                               ("check_steps: expected", [self.route(protocol="tcp", check_steps=[{"send": "a"}])]),
-                              *((f"item {index + 1} is not one of", [self.route(
+                              *((f"item {index + 1} must be one step", [self.route(
                                   protocol="tcp", primary_check_port=1, check_steps=[{"send": "a"}] * index + [step])])
                                 for index, step in enumerate([{"sned": "a"}, {"send_hex": "00\n0"}, {"send": "\0"},
                                                               {"expect": ""}, {"send": "a", "expect": "b"}])),

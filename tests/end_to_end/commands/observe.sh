@@ -90,8 +90,8 @@ wrong() { # FAULT WORDS
     contains "$err" 'write PLUGIN:SLOT:N:ERROR'
 }
 wrong fake 'a fault has four parts, separated by colons'
-wrong fake:crate:1:denied 'the second part is not a slot that can fail'
-wrong fake:close:1:denied 'the second part is not a slot that can fail'
+wrong fake:crate:1:denied 'in the fault specification, the second part is not a slot that can fail'
+wrong fake:close:1:denied 'in the fault specification, the second part is not a slot that can fail'
 wrong fake:create:0:denied 'the third part is not a positive number'
 wrong fake:create:x:denied 'the third part is not a positive number'
 wrong fake:create:1:sad 'the last part is not an error'

@@ -140,7 +140,7 @@ def postgres_stays_on_its_architecture(site):
 @case()
 def other_data_move_with_a_warning(site):
     site.deploy()
-    contains(site.run("plan", "site", "--set", f"{TYPE_KEY}={ARM}"), "moves from x86_64 to arm64")
+    contains(site.run("plan", "site", "--set", f"{TYPE_KEY}={ARM}"), "architecture x86_64 to arm64")
 
 
 # ---- Restored disks ----

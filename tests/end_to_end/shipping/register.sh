@@ -85,7 +85,7 @@ logs_hide release
 echo "another deployment's damaged record is reported, and its secrets' files are still left out"
 sql "CREATE TABLE saved AS SELECT result FROM deployments; UPDATE deployments SET result = '{'"
 expect 0 memories validate plain.yaml
-contains "$err" recognized
+contains "$err" "may fail to detect files that contain secrets"
 contains "$err" first.hex
 sql "UPDATE deployments SET result = (SELECT result FROM saved)"
 

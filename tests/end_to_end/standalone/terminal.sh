@@ -87,7 +87,8 @@ cp ../web.sh web.sh
 commit
 echo "a command that fails is named in the failed step"
 for key in release build.command; do
-    on_terminal update shop --set "workload.$key=exit 3" | finds "✗ running the ${key%.*}.* failed after "
+    screen=$(on_terminal update shop --set "workload.$key=exit 3" || :)
+    echo "$screen" | finds "✗ running the ${key%.*}.* failed after "
 done
 expect 0 memories update shop ../shop.yaml
 release_is 2 "$head" False

@@ -124,7 +124,7 @@ START_TEST(errors_name_line_and_cause)
     static const struct refusal cases[] = {
         { "id,kind\n1,text\n2,b", "text", "no column \"text\"" },
         { "id,text\r1,'a\rb'\rTotal,", "text", "line 4, text: the row has no text" },
-        { "id,text\n1,a, b", "", "line 2: column 3 has \"b\"" },
+        { "id,text\n1,a, b", "", "line 2: column 3 contains \"b\"" },
         { "id,text\n1,'a\n2,b", "", "line 2: a cell begins with a quote" },
         { "text,Text\na,b", "", "appears twice" },
         { "text,time\na,3/5/2026", "time", "dates=dmy" },

@@ -324,7 +324,9 @@ START_TEST(the_relay_passes_everything_on)
     struct problem problem = { 0 }, ignored;
     ck_assert_int_ge(other, 0);
     ck_assert_int_ne(relays_set(directory, &node, ports, &problem), 0);
-    ck_assert_str_eq(problem.message, "can't listen on 127.0.0.2:8000, the access address of node1");
+    ck_assert_str_eq(
+        problem.message,
+        "can't listen on 127.0.0.2:8000, the access address of node1 (where this machine reaches that node)");
     rootless_directory_remove(directory, &ignored);
 }
 END_TEST

@@ -226,7 +226,7 @@ END_TEST
     RUNS "'role':'replica','cluster_unlocked':true,'timeline':" #timeline ",'xlog':{'received_location':" #received \
          ",'replayed_location':700}}"
 #define PROMOTED ", the most up-to-date standby, to primary"
-#define SEARCHING "looking for a primary, and for a standby that can take over"
+#define SEARCHING "looking for a primary, and for a standby that can take over as primary"
 #define ACTION(token, arguments) "'action':'switchover','token':'" token "','arguments':{" arguments "}"
 
 static const struct {

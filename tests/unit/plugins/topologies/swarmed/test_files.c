@@ -177,7 +177,7 @@ START_TEST(a_wrong_login_is_refused_unless_it_has_only_expired)
     fake_swarm.password = "one";
     swarmed_plan(1, 1, LOGIN("registry.example.org", "two") WEB(FILE_A("two")));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the registry registry.example.org refuses the login of me");
+                     "the registry registry.example.org refuses the login of user me");
     ck_assert_str_eq(fake_swarm_log(), "");
     ck_assert_str_eq(changes_of(LOGIN("registry.example.org", "one") WEB("")), "update web\n");
     fake_swarm.password = "two";
