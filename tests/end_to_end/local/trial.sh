@@ -24,7 +24,7 @@ contains "$err" "cannot write the report"
 nothing_left
 
 expect 0 memories doctor local --trial --yes --set isolation=process
-contains "$out" "deploy: the deployment works, although 2 responses were dropped on purpose"
+contains "$out" "deploy: the deployment works, although 2 API responses were dropped on purpose"
 contains "$out" "recover: the deployment was recovered without its stored state"
 contains "$out" "left: no resource with the deployment's tags remains"
 contains "$err" "memories-trial-local.json"

@@ -154,7 +154,7 @@ class WithEtcd(Case):
         def refusal():
             answer = patiently(one, "PUT", "/v1/memories/large", {"text": "x" * 60000})
             return answer.status >= 400 and answer
-        self.expect(wait_until(refusal, "the quota to be reached"), 507, "up to 80 %")
+        self.expect(wait_until(refusal, "the quota to be reached"), 507, "when etcd is 80 % full")
         self.expect(patiently(one, "DELETE", "/v1/memories/large"), 200)
 
         wait_until(lambda: "space exceeded" in self.member.ask("kv/put", key=encode("user"), value=encode("x" * 200000))

@@ -302,8 +302,8 @@ START_TEST(a_check_tells_how_the_server_is)
 
     ck_assert_int_eq(rmdir(data), 0);
     ck_assert_int_eq(check(said, sizeof said), 1);
-    snprintf(expected, sizeof expected, "memories-server: 127.0.0.1 port %d is %s: HTTP/1.", port,
-             as_script ? "not well" : "unhealthy");
+    snprintf(expected, sizeof expected, "memories-server: %s127.0.0.1 port %d is %s: HTTP/1.",
+             as_script ? "" : "the server at ", port, as_script ? "not well" : "unhealthy");
     ck_assert_msg(!strncmp(said, expected, strlen(expected)), "%s", said);
     ck_assert_ptr_nonnull(strstr(said, " 503 "));
 
