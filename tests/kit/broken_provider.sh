@@ -43,7 +43,7 @@ broken bad-requests 'did not finish within 5 seconds' $p \
 # Instances, prepare, lower
 broken instances 'open: .*one at a time' $p 's/^static int32_t open_instance.*/static int opened_before;\n&/' \
     '/^static int32_t open_instance/,/^}/s/^    MEMORIES_KIT_AUTO_JSON json_object \*document/    if (opened_before++ == 1) return memories_kit_plugin_fail(call, MEMORIES_CONFLICT, NULL, NULL, "one at a time");\n&/'
-broken instances 'open: .*does not belong to a deployment' $p \
+broken instances 'open: .*no deployment' $p \
     '/^static int32_t open_instance/,/^}/s/^    struct instance \*instance/    if (!deployment) return memories_kit_plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "no deployment");\n&/'
 broken prepare 'node node2 got no address' $p 's/failed |= choose(chosen, name, address);/if (i == 0) &/'
 broken prepare 'got the same address' $p \

@@ -79,7 +79,7 @@ class Page(BrowserCase):
         self.expected_complaints = ["401", "403"]
         self.agent.await_entry(self.speaker.id, bool)
         self.browser.open(self.agent.url)
-        for token, complaint in ("wrong", "not known"), (read_token("metrics"), "only valid for /metrics"):
+        for token, complaint in ("wrong", "not recognized"), (read_token("metrics"), "only valid for /metrics"):
             self.browser.wait_for("document.activeElement.id === 'token'")
             self.browser.press(token + ENTER)
             self.expect_text("#sign-in-error", complaint)

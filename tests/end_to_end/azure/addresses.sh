@@ -167,7 +167,7 @@ cloud_gone members
 
 cloud_steer settings '{"exhausted": [], "quotas": {"StandardSkuPublicIpAddresses": 2}}'
 cloud_deploy 1 members
-contains "$err" "may have 2 StandardSkuPublicIpAddresses"
+contains "$err" "quota allows 2 StandardSkuPublicIpAddresses"
 contains "$err" "request a quota increase"
 cloud_is 'state, calls.count("virtualMachines.createOrUpdate")' '({}, 0)'
 

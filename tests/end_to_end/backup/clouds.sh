@@ -148,7 +148,7 @@ touch "$FAR.closed"
 for command in backup restore; do
     expect 1 "$cloud_program" $command far "$backup"
     contains "$err" "can't log in to node1 of"
-    contains "$err" "port 22 must be open"
+    contains "$err" "check that port 22 is open"
 done
 equal "$("$cloud_program" list --json | python3 -c 'import json, sys; print(json.load(sys.stdin)[0]["status"])')" running
 rm "$FAR.closed"

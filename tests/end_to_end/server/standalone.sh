@@ -86,7 +86,7 @@ echo "the user's certificate is for its names, and the deployment's for the addr
 mv site.key other.key
 write_site notes.example ec -pkeyopt ec_paramgen_curve:P-256
 cat site.crt other.key >mixed.pem
-for wrong in 'site.key no certificate' 'site.crt no key' 'mixed.pem does not belong'; do
+for wrong in 'site.key no certificate' 'site.crt no private key' 'mixed.pem does not match'; do
     expect 3 memories update one --set 'server={gateway: {certificate: "secret:site"}}' --secret "site=${wrong%% *}"
     contains "$err" "${wrong#* }"
 done

@@ -53,7 +53,7 @@ nothing_lost "a good version, a broken one, another port"
 echo "that one login tells of the programs too"
 pid=$(on_host 1 "systemctl show --value --property MainPID 'memories*-workload.service'")
 on_host 1 kill -STOP "$pid"
-status_logs_in shop 1 halted
+status_logs_in shop 1 suspended
 on_host 1 kill -CONT "$pid"
 
 echo "on another host"

@@ -54,7 +54,7 @@ has_no_container
 echo "memories-db begins no store, and the copies are not replaced"
 expect 0 memories resume "$id"
 prints_nothing ls "$volume"
-wait_until 20 has_status "has no notes"
+wait_until 20 has_status "notes are missing"
 expect 1 memories update "$id" --set server.gateway.rate=777
 contains "$err" "last copies of the notes"
 replicas_answer /v1/memories/frost 200
