@@ -16,7 +16,7 @@ try_cluster() {
     echo "{topology: $topology, provider: ssh, config: {hosts: [admin@host1, host2, host3], $keys}}" >cluster.yaml
     expect 0 memories deploy cluster.yaml --name cluster
     tells "Status: running" "-L $port:10.0.0.11:$port" network.operators
-    echo "$out$err" | lacks "no connection"
+    echo "$out$err" | lacks -e "no connection" -e "this machine can't connect"
     for command in show env; do
         expect 0 memories $command cluster
         tells "-L $port:10.0.0.11:$port"
