@@ -24,7 +24,7 @@ vm_boot
 
 echo "the failure has its reason"
 wait_until 120 bootstrap_is failed
-contains "$(on_vm 'cat /run/memories_*.reason')" "HAProxy rejects"
+contains "$(on_vm 'cat /run/memories_*.reason')" "HAProxy refuses the router's configuration"
 
 echo "the setup succeeds on the full disk"
 on_vm umount /usr/sbin/haproxy
