@@ -10,6 +10,7 @@ deploy_db 'extensions: [postgis, postgis_topology]'
 equal "$(sql "SELECT topology.CreateTopology('roads')")" 1
 expect 0 memories backup db db.backup
 echo "$err" | lacks 'a restore '
+echo "$err" | lacks 'the requirements for restoring '
 expect 0 memories restore db db.backup --yes
 equal "$(sql "SELECT topology.CreateTopology('rivers')")" 2
 sql "SELECT topology.DropTopology('roads')"
