@@ -26,7 +26,7 @@ static json_object *find(struct store *store, const char *deployment, memories_e
     if (code == SQLITE_DONE)
         return STEAL(none);
     if (code != SQLITE_ROW) {
-        database_error(store, "read the record of the deployment's data history", error);
+        database_error(store, "read the stored identifiers of the deployment's data", error);
         return NULL;
     }
     json_object *found;
@@ -50,10 +50,11 @@ static int replace(struct store *store, const char *deployment, int64_t revision
         return failed ? failed : MEMORIES_FAILED;
     if (!json_equal(present, former))
         return error_set(error, MEMORIES_CONFLICT,
-                         "another process changed the recorded data history of %s at the same time", deployment);
+                         "another process changed the stored identifiers of the data of %s at the same time",
+                         deployment);
     if (sqlite3_exec(store->database, CREATE_LINEAGES, NULL, NULL, NULL) != SQLITE_OK)
-        return database_error(store, "record the deployment's data history", error);
-    return DATABASE_RUN(store, "record the deployment's data history", error,
+        return database_error(store, "store the identifiers of the deployment's data", error);
+    return DATABASE_RUN(store, "store the identifiers of the deployment's data", error,
                         "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)", SQL_TEXT(deployment), SQL_JSON(lineages));
 }
 

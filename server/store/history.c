@@ -147,9 +147,8 @@ static int check_point(struct reader *reader, const struct point *present, const
         return problem->status;
     if (!is_past)
         return problem_set(problem, 410, "unknown_history",
-                           "revision %" PRId64
-                           " of this history is unknown to the store, for example after a restore from a "
-                           "backup; start again at revision 0",
+                           "revision %" PRId64 " is not among the server's recorded changes, for example because the "
+                           "server was restored from a backup; to read all changes, start again at revision 0",
                            asked->revision);
     if (MAX(asked->revision, asked->began) < reader->state.forgotten)
         return problem_set(problem, 410, "changes_forgotten",

@@ -238,7 +238,7 @@ void live_uses(struct live *live)
     }
     check_client_ports(live->check, live->scene.spec, variables);
     memories_config *config = live_config(live, "standalone", USER_NAME, user_config);
-    bool is_used = live_did(live, "the deploy of a client deployment",
+    bool is_used = live_did(live, "the creation of a client deployment (which connects to the tested deployment)",
                             config ? memories_deploy(live->context, config, 0, &live->error) : NULL);
     memories_config_free(config);
     /* A user may have data of its own, so it writes a mark itself. */

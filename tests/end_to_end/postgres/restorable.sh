@@ -28,6 +28,7 @@ before=$(properties)
 
 expect 0 memories backup db db.backup
 echo "$err" | lacks 'a restore '
+echo "$err" | lacks 'the requirements for restoring '
 in_database 'one\ntwo' 'DELETE FROM orders'
 expect 0 memories restore db db.backup --yes
 equal "$(in_database 'one\ntwo' 'TABLE orders')" 1
