@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <mntent.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
@@ -103,6 +104,38 @@ static void mount_etc(int directory, json_object *notes)
         add_note(notes, errno, "the node has no", "private /etc");
 }
 
+/* The mount points below `parent`, relative to it. New reference; NULL on failure. */
+static json_object *list_mounts_below(const char *parent)
+{
+    FILE *table = setmntent("/proc/self/mounts", "re");
+    if (!table)
+        return NULL;
+
+    json_object *names = json_object_new_array();
+    for (struct mntent *entry; (entry = getmntent(table));) {
+        const char *rest = text_after(entry->mnt_dir, parent);
+        if (rest && *rest == '/')
+            json_add_string(names, rest + 1);
+    }
+    endmntent(table);
+    return names;
+}
+
+/* An overlay hides the mounts below its directory, so they are mounted again on top of it. */
+static int mount_overlay(const char *parent, const char *options)
+{
+    AUTO_JSON json_object *names = list_mounts_below(parent);
+    AUTO_FD int hidden = open(parent, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    if (!names || hidden < 0 || mount("overlay", parent, "overlay", MS_NOSUID | MS_NODEV, options))
+        return -1;
+
+    /* A mount that has been removed meanwhile is left out. */
+    json_each_string(names, name)
+        mount(SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/%s", hidden, name),
+              SHORT_TEXT(2 * PATH_MAX, "%s/%s", parent, name), "none", MS_BIND | MS_REC, NULL);
+    return 0;
+}
+
 #define LAYER "/proc/self/fd/%d/run/private.layer%s"
 #define LAYER_WORK "/proc/self/fd/%d/run/private.work%s"
 
@@ -124,10 +157,10 @@ static int add_mount_point(int directory, const char *node_path, const char *pat
     /* The directory gets the mode of the upper layer. */
     if (namespace_make_directories(work) || stat(parent, &info) || chmod(layer, info.st_mode & 07777))
         return -1;
-    return mount("overlay", parent, "overlay", MS_NOSUID | MS_NODEV, options) ? mkdir(path, 0755) : 0;
+    return mount_overlay(parent, options) ? mkdir(path, 0755) : 0;
 }
 
-/* All overlays are mounted before other file systems, because an overlay hides mounts below its directory. */
+/* The layers of all paths exist before the first overlay is mounted, because paths may share a parent. */
 static int add_mount_points(char *const *paths, int directory, const char *node_path)
 {
     char layer[PATH_MAX + 64];

@@ -168,6 +168,25 @@ START_TEST(a_node_has_directories_of_its_own)
 }
 END_TEST
 
+START_TEST(a_missing_private_directory_hides_no_other_mount)
+{
+    make_network("own");
+    ck_assert_int_eq(mount("tmpfs", "/srv", "tmpfs", 0, "mode=755"), 0);
+    ck_assert(!mkdir("/srv/a", 0755) && !mkdir("/srv/a/my disk", 0755));
+    ck_assert_int_eq(mount("tmpfs", "/srv/a/my disk", "tmpfs", 0, "mode=755"), 0);
+    ck_assert_int_eq(mkdir("/srv/a/my disk/images", 0755), 0);
+
+    const char *node = node_make("n", NAMESPACES "'bootstrap': {'private_directories': ['/srv/missing'], "
+                                                 "'services': [{'name': 's', 'command': ['sh', '-c', '"
+                                                 "echo; ls /srv/a/*; echo end; exec sleep 1000']}]}");
+    node_must_start(node);
+    char *log = read_whole_log(node);
+    ck_assert_str_eq(log, "\nimages\nend\n");
+    node_must_stop(node);
+    free(log);
+}
+END_TEST
+
 START_TEST(a_node_below_run_keeps_its_directory)
 {
     make_network("own");
@@ -343,6 +362,7 @@ int main(int argc, char **argv)
     TCase *test_case = node_fixture_case("isolation", 60);
     tcase_add_test(test_case, a_node_in_namespaces_sees_itself_only);
     tcase_add_test(test_case, a_node_has_directories_of_its_own);
+    tcase_add_test(test_case, a_missing_private_directory_hides_no_other_mount);
     tcase_add_test(test_case, a_node_below_run_keeps_its_directory);
     tcase_add_test(test_case, the_kernel_ends_a_node_whose_supervisor_is_killed);
     tcase_add_test(test_case, a_missing_network_is_told);
