@@ -45,6 +45,8 @@ check_site() {
     on_host "$1" 'grep -q "^13\." /etc/debian_version && ! command -v node'
 }
 
+reports_certificate() { on_laptop ann 'memories status shop' | finds "^$domain  *valid"; }
+
 # ---- The steps ----
 
 deploy_site() {
@@ -59,8 +61,8 @@ deploy_site() {
     contains "$err" "the CDN's origin"
     echo "$err" | lacks 'port 8437: Connection refused'
     check_site 1
+    wait_until 60 reports_certificate # the gateway serves a certificate before it reports it
     ann 'memories status shop'
-    echo "$out" | finds "^$domain  *valid"
     equal "$err" ""
 
     mkdir sent

@@ -121,7 +121,7 @@ echo "a placeholder inside a word gets a warning with its line"
 warnings() {
     printf '%s\n' 'topology: standalone' 'config:' '  workload:' '    directory: sub' "    command: [x, '$1']" >words.yaml
     memories -q validate words.yaml --json 2>/dev/null |
-        jq -r '.notes[] | select(.text | test("middle")) | .location, .where' | xargs -r
+        jq -r '.notes[] | select(.text | test("inside a word")) | .location, .where' | xargs -r
 }
 for text in 'k3%p9' 'date +%d' 'x%n!z' 'caf%c3' 'k-%l_'; do
     equal "$(warnings "$text")" 'words.yaml:5 config.workload.command[1]'
