@@ -11,7 +11,7 @@ raise() { expect 0 memories update web --set "monitoring.alerts=[{type: cpu, thr
 clear_alerts() { expect 0 memories update web --set 'monitoring.alerts=[]'; }
 key() { echo "alerts/cpu/$1/300"; }
 was_asked() { [ "$(grep -c . "$inbox/$1.asked" 2>/dev/null)" -ge "$2" ] 2>/dev/null; }
-remarks() { memories events web | matching -c "$1.*above $2 %"; }
+remarks() { memories events web | matching -c "$1.*threshold of $2 %"; }
 
 # Wrong options
 agent 2 --mail 'a@example.com, b@example.com'
@@ -89,7 +89,7 @@ rm "$inbox/$web.status" "$inbox/sendmail.status"
 start
 wait_until 20 notices_are $web 'alerts/cpu/[34]/300' "begun over begun"
 wait_until 20 notices_are $all notices/webhook "begun over"
-wait_until 20 mails_are cpu@example.com "above 4 %" 1
+wait_until 20 mails_are cpu@example.com "threshold of 4 %" 1
 
 # A notice that a webhook will never take does not block those behind it.
 echo 422 >"$inbox/$web.status"
@@ -104,7 +104,7 @@ expect 0 memories update web --set 'notify.mail=[new@example.com]'
 wait_until 20 mails_are new@example.com "problem: cpu" 1
 expect 0 memories delete web
 wait_until 20 notices_are $web "$(key 5)" "begun over"
-wait_until 20 mails_are ops@example.com "above 5 %" 2
+wait_until 20 mails_are ops@example.com "threshold of 5 %" 2
 agent_stop
 
 equal "$(cut -d ' ' -f 1 "$inbox/$all" | sort | uniq -d)" ""

@@ -123,7 +123,7 @@ cloud_gone "$id"
 printf '{topology: consensus, provider: azure, config: {region: westeurope, consensus: {min_nodes: 3}}}' >"$test_dir/group.yaml"
 cloud_steer settings '{"quotas": {"PremiumDiskCount": 5}}'
 cloud_deploy 1 group
-contains "$err" "may have 5 PremiumDiskCount in westeurope, 0 are in use, and the nodes need 6 more"
+contains "$err" "quota allows 5 PremiumDiskCount in westeurope; 0 are in use, and the nodes need 6 more"
 cloud_steer settings '{"quotas": {}}'
 cloud_deploy 1 group '{"action": "disks.createOrUpdate", "kind": "fail", "code": "InvalidParameter", "zone": "2"}'
 cloud_is state '{}'

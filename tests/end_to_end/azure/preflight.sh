@@ -44,10 +44,10 @@ expect 0 memories plan "$test_dir/small.yaml"
 contains "$out$err" "selected Standard_D4s_v5"
 
 cloud_steer settings '{"quotas": {"StandardSkuPublicIpAddresses": 0}}'
-refused '' 'may have 0 StandardSkuPublicIpAddresses'
-refused 'network: {public_ip: false}' 'may have 0 StandardSkuPublicIpAddresses' 'need 1 more'
+refused '' 'quota allows 0 StandardSkuPublicIpAddresses'
+refused 'network: {public_ip: false}' 'quota allows 0 StandardSkuPublicIpAddresses' 'need 1 more'
 cloud_steer settings '{"quotas": {"standardDSv5Family": 0, "standardDSv3Family": 4, "StandardDsv6Family": 0}}'
-refused 'vm_size: Standard_D2s_v5' 'may have 0 standardDSv5Family' 'vm_size: Standard_E2s_v5' # no new subscription has v3
+refused 'vm_size: Standard_D2s_v5' 'quota allows 0 standardDSv5Family' 'vm_size: Standard_E2s_v5' # no new subscription has v3
 cloud_config sized 'hardware: {cpu: {vcpus: 2}, memory: {ram: 8}}'
 expect 0 memories plan "$test_dir/sized.yaml"
 contains "$out$err" "selected Standard_E2s_v5"

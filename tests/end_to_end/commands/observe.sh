@@ -92,9 +92,9 @@ wrong() { # FAULT WORDS
 wrong fake 'a fault has four parts, separated by colons'
 wrong fake:crate:1:denied 'in the fault specification, the second part is not a slot that can fail'
 wrong fake:close:1:denied 'in the fault specification, the second part is not a slot that can fail'
-wrong fake:create:0:denied 'the third part is not a positive number'
-wrong fake:create:x:denied 'the third part is not a positive number'
-wrong fake:create:1:sad 'the last part is not an error'
+wrong fake:create:0:denied 'in the fault specification, the third part is not a positive number'
+wrong fake:create:x:denied 'in the fault specification, the third part is not a positive number'
+wrong fake:create:1:sad 'in the fault specification, the last part is not an error'
 wrong fake:create:1:denied:before 'only ":after" may follow the error'
 wrong fake:plan:1:denied:after '":after" is only valid for slots that receive batches'
 expect 4 memories list --fault fkae:create:1:denied

@@ -144,7 +144,7 @@ if has_registry; then
     set -- --set 'registries=[{server: "localhost:5000", username: me, password: "secret:login"}]' \
         --set 'services[3]={name: private, image: "localhost:5000/private:1", placement: {node: worker-2}}'
     expect 1 memories update update "$@" --secret "login=$test_dir/password"
-    contains "$err" "the registry localhost:5000 refuses the login of me"
+    contains "$err" "the registry localhost:5000 refuses the login of user me"
     expect 0 memories update update "$@" --secret "login=$test_dir/login"
     former=$(containers_of private)
     expect 0 memories update update --set 'registries=[]'

@@ -202,7 +202,7 @@ static const struct {
     { DOMAIN("acme: {resolver: '10.0.0.2:65536'}"), "not an IP address with a port", "ADDRESS:PORT" },
     { "node_specs: [{id: x}, {id: y}, {id: z}], " DOMAIN(""), "has no `server`", "server: {}" },
     { CHECKED("host: 'https://a.example'"), "it contains a URL scheme", "write a.example" },
-    { CHECKED("host: '*.a.example'"), "wildcard", "a host name" },
+    { CHECKED("host: '*.a.example'"), "wildcard", "a specific host name" },
     { "workload: {command: [a], ports: [80], health: {host: a}}", "sends no Host", "add `path`" },
 };
 

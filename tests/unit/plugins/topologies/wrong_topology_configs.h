@@ -254,6 +254,7 @@
     { "postgres", "postgres: {port: 8008}", "config.postgres", "port and patroni_port are both 8008",
       "set the two keys to different port numbers" },
     { "postgres", "postgres: {parameters: {fsync: false}}", "config.postgres.parameters.fsync",
-      "fsync can't be set: access, replication or durability depend on its value", "remove the parameter" },
+      "the parameter fsync can't be set: access, replication or durability depend on its value",
+      "remove the parameter" },
     { "postgres", "postgres: {parameters: {max_connections: 10}}", "config.postgres.parameters.max_connections",
       "expected a number of at least 25", "raise the value, or remove the key" },

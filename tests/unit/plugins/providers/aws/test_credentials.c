@@ -253,7 +253,7 @@ static const struct {
     { "[profile dev]\nrole_arn = r\nsource_profile = gone\n", MEMORIES_DENIED,
       "sets source_profile = gone, but that profile does not exist", "add the profile" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nrole_arn = s\nsource_profile = dev\n",
-      MEMORIES_DENIED, "is part of a source_profile cycle", "with credentials" },
+      MEMORIES_DENIED, "is part of a source_profile cycle", "a profile that has credentials" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nregion = c\n", MEMORIES_DENIED,
       "the profile b is used as a source_profile, but has no credentials", "credential_process" },
     { "[profile dev]\nrole_arn = r\ncredential_source = Elsewhere\n", MEMORIES_DENIED,

@@ -523,10 +523,12 @@ static const struct {
       "install the program, or give its full path" },
     { "{'nodes': [{'name': 'a', 'bootstrap': {'files': [{'path': '/etc/passwd', 'content': ''}]}}]}", MEMORIES_INVALID,
       "the file /etc/passwd is outside the node's directories", "node a",
-      "the paths of a local node's files must begin with %c/, %d/ or %l/" },
+      "the paths of a local node's files must begin with %c/, %d/ or %l/ "
+      "(the node's configuration, data or log directory)" },
     { "{'nodes': [{'name': 'a', 'bootstrap': {'files': [{'path': '%c/../../x', 'content': ''}]}}]}", MEMORIES_INVALID,
       "the file %c/../../x is outside the node's directories", "node a",
-      "the paths of a local node's files must begin with %c/, %d/ or %l/" },
+      "the paths of a local node's files must begin with %c/, %d/ or %l/ "
+      "(the node's configuration, data or log directory)" },
     { "{'nodes': [{'name': '../a', 'bootstrap': {}}]}", MEMORIES_INVALID, "\"../a\" is not a valid node name", "",
       "use up to 63 letters, digits, dots, dashes and underscores" },
 };

@@ -104,7 +104,7 @@ static const char *const wrong_configs[][2] = {
     { CONFIG("'port':8008"), "port and patroni_port are both 8008" },
     { CONFIG("'synchronous_standbys':3"), "a cluster of 3 nodes has only 2 standbys, but synchronous_standbys is 3" },
     { CONFIG("'parameters':{'fsync':false}"),
-      "fsync can't be set: access, replication or durability depend on its value" },
+      "the parameter fsync can't be set: access, replication or durability depend on its value" },
     { CONFIG("'parameters':{'FSYNC':false}"), "\"FSYNC\" is not a valid PostgreSQL parameter name" },
     { CONFIG("'parameters':{'work_mem':'1\\n2'}"), "the value has a line break" },
     { CONFIG("'parameters':{'max_connections':5}"), "expected a number of at least 25" },
