@@ -104,7 +104,7 @@ END
 equal "$(state read a)" absent
 host mkdir /var/lib/memories_a
 expect 1 run install a "$first" token
-contains "$err" "/var/lib/memories_a exists already"
+contains "$err" "/var/lib/memories_a already exists"
 equal "$(state remove a)" absent
 host rmdir /var/lib/memories_a
 is_as_before

@@ -54,7 +54,7 @@ expect 0 as root 'useradd --create-home ann
     printf "[Service]\nPAMName=\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\n" >/etc/systemd/system/user@.service.d/pam.conf
     systemctl daemon-reload'
 expect 1 as ann 'memories agent --install'
-contains "$err" "this user's systemd does not answer"
+contains "$err" "this user's systemd does not respond"
 expect 0 as root 'loginctl enable-linger ann && systemctl start user@$(id -u ann)'
 
 # deploy USER NAME CONFIG [WORKLOAD]

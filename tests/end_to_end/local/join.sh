@@ -36,7 +36,7 @@ boot_of() { memories exec "$1" -- cat /proc/1/stat | cut -d ' ' -f 22; }
 # What can't be joined is refused before anything is created.
 expect 3 memories deploy "$srcdir/examples/standalone.yaml" --provider local --name web --set isolation=namespace \
     --set network.join='[cache]'
-contains "$err" "can't join \"cache\": there is no deployment of this name or id"
+contains "$err" "can't join the network of the deployment \"cache\": there is no deployment of this name or id"
 contains "$err" config.network.join
 equal "$(memories list --json)" "[]"
 expect 0 memories deploy "$srcdir/examples/standalone.yaml" --provider local --name plain --set isolation=process
@@ -113,7 +113,7 @@ expect 0 memories delete cache
 machine_is_clean "$test_dir/names"
 reaches_not web cache || fail "a deleted cache answers"
 expect 0 memories update web --set logging.level=debug
-contains "$err" "the deployment cache no longer exists"
+contains "$err" "the joined deployment cache no longer exists"
 deploy cache
 reaches web cache cache || fail "web does not reach the new cache"
 

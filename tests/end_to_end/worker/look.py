@@ -89,7 +89,7 @@ class Look(unittest.TestCase):
         with server_with({"sources": [source(f"s{n}", file, description="d" * 3000) for n in range(26)]}) as server:
             result = call(server, "tools/call", name="look", arguments={"point": [50, 50]})["result"]
         self.assertLess(len(result["content"][0]["text"]), 50 << 10)
-        self.assertIn("as source: s24 s25", result["structuredContent"]["hint"])
+        self.assertIn("in `source`: s24 s25", result["structuredContent"]["hint"])
 
     def test_the_picture_is_of_a_source_that_has_a_scene_there(self):
         result = self.result(point=MIDDLE, picture=True)
