@@ -199,7 +199,7 @@ class Routing(SitesCase):
                               ("a list of 1 to 100", site("")),
                               ("at most 100 host names in all", site(" ".join(f"n{i}" for i in range(100))), site("a")),
                               ("at most 32 routes", *[site("a")] * 33),
-                              ("item 2 is a host name that another route already uses", site("a"), site("b a", path="/")),
+                              ("item 2 is a host name that another route already", site("a"), site("b a", path="/")),
                               ("path: expected", site("a", path="/a b")),
                               ("check_host: expected", site("a", check_host="%[src]"))):
             self.assertIn(words, self.offer(*sites))

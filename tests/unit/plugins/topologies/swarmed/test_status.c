@@ -311,7 +311,8 @@ START_TEST(a_node_with_another_host_name_is_found_and_told)
                      "be bound to it; prevent the machine image from changing the host name, and restart the node");
     swarmed_until_done(swarmed->converge, 5);
     rename_host("worker-1", "one.internal");
-    ck_assert_ptr_nonnull(strstr(swarmed_waits(swarmed->converge), "web waits: node worker-1 has the host name \"one."));
+    ck_assert_ptr_nonnull(
+        strstr(swarmed_waits(swarmed->converge), "web waits: node worker-1 has the host name \"one."));
 }
 END_TEST
 
