@@ -82,7 +82,7 @@ rm "$(data_of "$standby")/global/pg_control"
 expect 1 memories start db --timeout 300
 contains "$err" "memories: $standby: PostgreSQL can't start: its control file"
 expect 1 memories restart db --node "$(postgres_node db sync-standby)" --timeout 300
-contains "$err" "$standby does not work: PostgreSQL can't start: its control file"
+contains "$err" "$standby is not healthy: PostgreSQL can't start: its control file"
 expect 0 memories heal db --timeout 300
 # Only now: with space, a standby copies the data by itself as soon as the primary has removed its last segment.
 rm tools/du
