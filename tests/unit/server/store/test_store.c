@@ -96,7 +96,7 @@ START_TEST(a_restored_backup_refuses_the_future_that_it_has_undone)
         { "", 7 }, { "", -1 }, { "another", 1 }, { ".x", 1 }, { ".1.99", 1 }
     };
     for (size_t i = 0; i < ARRAY_COUNT(strangers); i++)
-        FAILS(read_page(store, (struct checkpoint[]){ strangers[i] }, 9), 410, "unknown to the store");
+        FAILS(read_page(store, (struct checkpoint[]){ strangers[i] }, 9), 410, "is not among the server");
     store_close(store);
 }
 
