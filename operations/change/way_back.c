@@ -46,17 +46,12 @@ static int64_t count_for(json_object *group, json_object *present_group)
 static int keep_counts(const struct session *session, json_object *release, memories_error **error)
 {
     AUTO_JSON json_object *last = NULL;
-    memories_config config = { .config = record_config(release) };
     int failed = releases_last(session, &last, error);
     json_each_member(groups_of(release), name, group) {
         int64_t count = count_for(group, json_get(groups_of(last), name));
-        if (failed || count == json_get_int(group, "count", 0))
-            continue;
-        AUTO_FREE char *assignment = text_format("%s=%" PRId64, json_get_string(group, "config"), count);
-        failed = assignment ? memories_config_set(&config, assignment, error) : error_no_memory(error);
+        if (!failed && count != json_get_int(group, "count", 0))
+            failed = config_set_count(record_config(release), json_get_string(group, "config"), count, error);
     }
-    json_object_put(config.typed); /* numbers need no schema to be read */
-    json_object_put(config.set_paths);
     return failed;
 }
 

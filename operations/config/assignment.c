@@ -164,6 +164,16 @@ static int set_value(memories_config *config, const char *path, const char *assi
     return is_open && note_typed(config, path, steps, text, value) ? error_no_memory(error) : 0;
 }
 
+int config_set_count(json_object *tree, const char *path, int64_t count, memories_error **error)
+{
+    AUTO_JSON json_object *steps = NULL;
+    AUTO_JSON json_object *value = json_object_new_int64(count);
+    if (!value)
+        return error_no_memory(error);
+
+    return FIRST_FAILURE(key_path_parse(path, &steps, error), assign(tree, steps, 0, value, error));
+}
+
 static int note_path(memories_config *config, const char *path, memories_error **error)
 {
     if (!config->set_paths)

@@ -54,6 +54,8 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
 /* assignment.c: where the schema wants text, puts the values of memories_config_set into the tree as they were typed.
  */
 int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error);
+/* assignment.c: writes a number at `path` in a configuration's tree. */
+int config_set_count(json_object *tree, const char *path, int64_t count, memories_error **error);
 DEFINE_CLEANUP(cleanup_config, memories_config, memories_config_free)
 #define AUTO_CONFIG __attribute__((cleanup(cleanup_config), unused))
 
