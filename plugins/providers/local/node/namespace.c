@@ -122,17 +122,20 @@ static json_object *list_mounts_below(const char *parent)
 }
 
 /* An overlay hides the mounts below its directory, so they are mounted again on top of it. */
-static int mount_overlay(const char *parent, const char *options)
+static int mount_overlay(const char *parent, const char *options, json_object *notes)
 {
     AUTO_JSON json_object *names = list_mounts_below(parent);
     AUTO_FD int hidden = open(parent, O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (!names || hidden < 0 || mount("overlay", parent, "overlay", MS_NOSUID | MS_NODEV, options))
         return -1;
 
-    /* A mount that has been removed meanwhile is left out. */
-    json_each_string(names, name)
-        mount(SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/%s", hidden, name),
-              SHORT_TEXT(2 * PATH_MAX, "%s/%s", parent, name), "none", MS_BIND | MS_REC, NULL);
+    json_each_string(names, name) {
+        const char *source = SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/%s", hidden, name);
+        const char *target = SHORT_TEXT(2 * PATH_MAX, "%s/%s", parent, name);
+        /* ENOENT: the mount point has been removed since the list was read. */
+        if (mount(source, target, "none", MS_BIND | MS_REC, NULL) && errno != ENOENT)
+            add_note(notes, errno, "the node does not see the file system that is mounted on", target);
+    }
     return 0;
 }
 
@@ -141,7 +144,7 @@ static int mount_overlay(const char *parent, const char *options)
 
 /* Creates `path` in the node, but not on the machine: it is in an overlay on its parent directory. Without overlays, an
  * empty directory is created on the machine, if this user may do so. */
-static int add_mount_point(int directory, const char *node_path, const char *path)
+static int add_mount_point(int directory, const char *node_path, const char *path, json_object *notes)
 {
     char parent[PATH_MAX], layer[PATH_MAX + 64], work[PATH_MAX + 64], options[3 * PATH_MAX + 256];
     snprintf(parent, sizeof parent, "%s", path);
@@ -157,11 +160,11 @@ static int add_mount_point(int directory, const char *node_path, const char *pat
     /* The directory gets the mode of the upper layer. */
     if (namespace_make_directories(work) || stat(parent, &info) || chmod(layer, info.st_mode & 07777))
         return -1;
-    return mount_overlay(parent, options) ? mkdir(path, 0755) : 0;
+    return mount_overlay(parent, options, notes) ? mkdir(path, 0755) : 0;
 }
 
 /* The layers of all paths exist before the first overlay is mounted, because paths may share a parent. */
-static int add_mount_points(char *const *paths, int directory, const char *node_path)
+static int add_mount_points(char *const *paths, int directory, const char *node_path, json_object *notes)
 {
     char layer[PATH_MAX + 64];
     for (size_t i = 0; paths[i]; i++) {
@@ -170,15 +173,16 @@ static int add_mount_points(char *const *paths, int directory, const char *node_
             return -1;
     }
     for (size_t i = 0; paths[i]; i++)
-        if (access(paths[i], F_OK) && add_mount_point(directory, node_path, paths[i]))
+        if (access(paths[i], F_OK) && add_mount_point(directory, node_path, paths[i], notes))
             return -1;
     return 0;
 }
 
 /* Mounts the node's own directories on the machine's. */
-static int32_t mount_private(char *const *paths, int directory, const char *node_path, struct problem *error)
+static int32_t mount_private(char *const *paths, int directory, const char *node_path, json_object *notes,
+                             struct problem *error)
 {
-    if (paths && add_mount_points(paths, directory, node_path))
+    if (paths && add_mount_points(paths, directory, node_path, notes))
         return problem_set_errno(error, errno, "can't create the mount points for the node's private directories");
     for (; paths && *paths; paths++) {
         const char *source = SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/run/private%s", directory, *paths);
@@ -289,7 +293,7 @@ int32_t namespaces_furnish(const struct node_definition *definition, const struc
     mount_etc(directory, notes);
     if (!failed)
         failed = FIRST_FAILURE(replace_files(definition, directory, notes, error),
-                               mount_private(definition->private_directories, directory, path, error));
+                               mount_private(definition->private_directories, directory, path, notes, error));
     if (!failed && mount("proc", "/proc", "proc", PLAIN_MOUNT, NULL))
         failed = problem_set_errno(error, errno, "can't mount the node's /proc");
     if (!failed)
