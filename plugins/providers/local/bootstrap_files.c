@@ -99,7 +99,7 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
     size_t bytes;
     const char *content = content_of(files, file, &bytes);
     if (!content)
-        return problem_set(problem, MEMORIES_NOT_FOUND, "there is no secret %s for %s", secret, named);
+        return problem_set(problem, MEMORIES_NOT_FOUND, "there is no secret %s for the file %s", secret, named);
     AUTO_FD int parent = open_parent(files, place, true);
     if (parent < 0)
         return problem_set_errno(problem, errno, "can't create the directory for %s/%s", files->directory, place);

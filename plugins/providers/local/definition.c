@@ -45,8 +45,8 @@ json_object *definition_read(const struct local *local, const char *node, struct
     AUTO_JSON json_object *definition = read_file(local, node, DEFINITION_FILE, problem);
     if (!definition || json_get_string(definition, "name"))
         return STEAL(definition);
-    problem_set(problem, MEMORIES_FAILED, "the file %s of %s is damaged: it lacks the node's name", DEFINITION_FILE,
-                node);
+    problem_set(problem, MEMORIES_FAILED, "the file %s of node %s is damaged: it lacks the node's name",
+                DEFINITION_FILE, node);
     return NULL;
 }
 
@@ -93,7 +93,7 @@ static json_object *expand_string(const char *text, const char *node_directory, 
         else
             problem_set(problem, MEMORIES_INVALID,
                         "\"%s\" has an unknown placeholder after a percent sign; for a literal percent sign, write "
-                        "two",
+                        "two percent signs",
                         text);
     }
     json_object *string =

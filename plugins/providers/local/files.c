@@ -164,7 +164,7 @@ int32_t local_directory_remove(const char *path, struct problem *problem)
         return problem_set_errno(problem, number, "can't %s %s in %s", fault.step == FS_OPENING ? "open" : "remove",
                                  fault.name, path);
     problem_set(problem, MEMORIES_CONFLICT, "%s in %s is a mount point", fault.name, path);
-    return problem_hint(problem, "unmount it and try again");
+    return problem_hint(problem, "unmount the file system that is mounted there, and try again");
 }
 
 int32_t local_directory_list(const char *path, struct local_names *names, struct problem *problem)

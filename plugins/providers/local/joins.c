@@ -129,7 +129,8 @@ static int32_t check_addresses(struct preparation *preparation, const char *name
                     own ? cidr : other_cidr, own ? "this deployment" : name, own ? name : "this deployment");
     if (!reason)
         return problem_no_memory(&preparation->problem);
-    return refuse(preparation, "set that network's `cidr` to a block outside of 100.64.0.0/10", name, reason);
+    return refuse(preparation, "set the overlapping network's `cidr` to a block outside of 100.64.0.0/10", name,
+                  reason);
 }
 
 static int32_t check_joined(struct preparation *preparation, json_object *known, const char *name)
@@ -145,8 +146,8 @@ static int32_t check_joined(struct preparation *preparation, json_object *known,
                       name, "a deployment can't join its own network");
     if (provider && strcmp(provider, "local") != 0)
         return refuse(preparation,
-                      "remove that deployment from the list: only the networks of deployments on this machine can "
-                      "be joined",
+                      "remove that deployment from the list of deployments to join: only the networks of "
+                      "deployments on this machine can be joined",
                       name, "that deployment is not on this machine");
     AUTO_JSON json_object *record = read_record(preparation->local, id);
     if (record && !local_has_namespaces(json_get_string(record, "isolation")))

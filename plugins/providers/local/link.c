@@ -149,5 +149,5 @@ int32_t link_remove_others(const struct local *caller, const struct joined_netwo
                   "    esac\n"
                   "done\n",
                   names.space);
-    return run_script(&script, held, "disconnect the network from other networks", problem);
+    return run_script(&script, held, "disconnect the deployment's network from other deployments' networks", problem);
 }

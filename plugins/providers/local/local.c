@@ -170,8 +170,8 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
         return plugin_fail(call, MEMORIES_INTERNAL, "state_dir", NULL,
                            "the local provider needs an absolute path in the field `state_dir`");
     if (deployment && (!*deployment || *deployment == '.' || strchr(deployment, '/')))
-        return plugin_fail(call, MEMORIES_INVALID, "deployment", NULL, "\"%s\" is not a valid directory name",
-                           deployment);
+        return plugin_fail(call, MEMORIES_INVALID, "deployment", NULL,
+                           "the deployment id \"%s\" is not a valid directory name", deployment);
     struct local *local = calloc(1, sizeof *local);
     if (!local)
         return plugin_no_memory(call);

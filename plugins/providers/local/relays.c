@@ -142,7 +142,7 @@ static int32_t cannot_listen(const struct relayed_node *node, uint16_t port, int
     problem_set_errno(problem, number,
                       "can't listen on %s:%u, the access address of %s (where this machine reaches that node)",
                       ADDRESS_TEXT(node->access), port, node->name);
-    return problem_hint(problem, "stop the program that listens there, and try again");
+    return problem_hint(problem, "stop the program that listens on that address and port, and try again");
 }
 
 static int32_t add_relays(int holder, const struct relayed_node *node, json_object *ports, struct problem *problem)

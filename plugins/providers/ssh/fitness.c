@@ -38,7 +38,7 @@ static void judge_login(const struct preflight *preflight, struct host *host)
         /* With ControlPersist, ssh discards the messages of a proxy. */
         { "closed by UNKNOWN port", "the host does not respond through its jump host or proxy", "make `ssh ",
           " true` work without a prompt" },
-        { "sudo: not found", "sudo is missing", "log in as root, or install sudo there", NULL },
+        { "sudo: not found", "sudo is missing", "log in as root, or install sudo on the host", NULL },
         { "must have a tty", "sudo requires a terminal", "log in as root, or remove requiretty from /etc/sudoers",
           NULL },
     };
@@ -199,8 +199,8 @@ static void judge_engine(const struct preflight *preflight, struct host *host, c
             preflight_add(preflight, host, severity, remedy, "another %s starts at boot (%s)", engine->title, enabled);
         else if (data && !engine->is_alone)
             preflight_add(preflight, host, FINDING_WARNING,
-                          "memories leaves the other installation's data unchanged; don't start that installation on "
-                          "the node's ports",
+                          "memories leaves the data of the host's existing installation unchanged; don't start that "
+                          "installation on the node's ports",
                           "another %s has data in %s", engine->title, data);
         else if (data)
             preflight_add(preflight, host, severity, remedy, "another %s has data in %s", engine->title, data);
@@ -213,11 +213,13 @@ static void judge_for_docker(const struct preflight *preflight, struct host *hos
 {
     static const char remedy[] = "put net.ipv4.ip_forward=1 into a file of /etc/sysctl.d, and run: sysctl --system";
     if (host->address && strchr(host->address, ':')) /* Docker's networks for it have no IPv6 */
-        preflight_add(preflight, host, FINDING_CLASH, "give the host an IPv4 `address`, which may be private",
+        preflight_add(preflight, host, FINDING_CLASH,
+                      "set the host's `address` to an IPv4 address; a private address is enough",
                       "a swarm needs IPv4, but the host's address is %s", host->address);
     const char *bridge = host_fact(preflight->call, host, "bridge");
     if (bridge)
-        preflight_add(preflight, host, FINDING_UNFIT, remedy, "Docker would block the traffic on its bridge %s",
+        preflight_add(preflight, host, FINDING_UNFIT, remedy,
+                      "IP forwarding is not enabled on the host, so Docker would block the traffic on its bridge %s",
                       bridge);
     else if (host_fact(preflight->call, host, "late_forwarding"))
         preflight_add(preflight, host, FINDING_WARNING, remedy,

@@ -144,7 +144,8 @@ static int32_t read_entries(struct memories_call *call, struct provider *provide
         if (provider->are_rented)
             host->where = NULL;
         if (!host->ssh || !is_destination(host->ssh))
-            return plugin_fail(call, MEMORIES_INVALID, host->where, FORMS, "this is not a valid SSH destination");
+            return plugin_fail(call, MEMORIES_INVALID, host->where, FORMS,
+                               "this is not a valid SSH destination for a host");
         hosts->by_ssh.keys[hosts->by_ssh.count++] = (struct host_key){ host->ssh, host };
     }
     sort_index(&hosts->by_ssh);

@@ -219,7 +219,7 @@ static int32_t take_part(struct memories_call *call, struct task *task, const st
     }
     int64_t left = task->size - task->offset;
     if (strcmp(task->version, answer->version) || answer->length != (left < task->part_bytes ? left : task->part_bytes))
-        return task_end_unknown(call, task, "the object has changed while it was read");
+        return task_end_unknown(call, task, "the stored object has changed while it was read from the host");
     task->offset += answer->length;
     return task->verb == TASK_GET ? keep_as_content(call, task, answer) : keep_in_file(call, task, answer);
 }

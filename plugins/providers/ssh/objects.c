@@ -47,7 +47,7 @@ static int32_t read_address(struct work *work)
         return plugin_fail(work->call, MEMORIES_INVALID, work->address,
                            "write ssh://[USER@]HOST[:PORT]/PATH; for a path below the home directory, write /~/PATH "
                            "instead of /PATH",
-                           "this is not the address of a directory on a host");
+                           "this is not the address of a directory on a host that is reached through SSH");
     const char *below_home = !strcmp(host + length, "/~") ? "." : text_after(host + length, "/~/");
     work->ssh = plugin_format(work->call, "%s%.*s", memchr(host, ':', (size_t)length) ? "ssh://" : "", length, host);
     work->directory = below_home ? plugin_format(work->call, "./%s", below_home) : host + length;
@@ -214,8 +214,8 @@ int32_t provider_objects(void *instance, struct memories_call *call, const char 
         return MEMORIES_INVALID;
     json_object *operations = json_get_array(request, "operations");
     if (!operations || json_count(operations) > OPERATIONS_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, "operations", NULL, "expected up to %d object storage operations",
-                           OPERATIONS_MAX);
+        return plugin_fail(call, MEMORIES_INVALID, "operations", NULL,
+                           "expected up to %d object storage operations in one request", OPERATIONS_MAX);
     struct provider *provider = instance;
     int64_t timeout_ms = json_get_int(request, "timeout_ms", 0);
     struct work work = { .call = call,

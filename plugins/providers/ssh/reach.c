@@ -65,8 +65,8 @@ static void judge_port(const struct preflight *preflight, struct host *host, con
             port->is_shared
                 ? "websites need this port: choose another host, or set network.domain in the deployment that "
                   "already uses the port, so that both deployments can share the port"
-                : "choose another port or host, or back up and delete the deployment that uses the port; "
-                  "network.load_balancer.ports changes the port of a Memories Server",
+                : "choose another port or host, or back up and delete the deployment that uses the port; to "
+                  "change the port of a Memories Server, set network.load_balancer.ports",
             "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
             guest->state == LINUX_STOPPED ? "stopped " : "",
             claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
@@ -94,7 +94,7 @@ static void judge_web_servers(const struct preflight *preflight, struct host *ho
     for (const char *cursor = host->login->result->output, *unit;
          (unit = facts_next(preflight->call, &cursor, "web_server"));)
         preflight_add(preflight, host, FINDING_UNFIT, remedy_for_taken(preflight->call, port, unit),
-                      "%s is enabled, and would take port 80 or 443 at the next boot", unit);
+                      "the web server %s is enabled, and would take port 80 or 443 at the next boot", unit);
 }
 
 /* ---- Ports that are closed ---- */
@@ -174,7 +174,7 @@ int32_t reach_judge(const struct preflight *preflight, json_object *choices)
             other->access_address = other->has_default_access ? other->address : shared;
             if (other < host && text_equals(other->access_address, host->access_address))
                 preflight_add(preflight, host, FINDING_CLASH,
-                              "give each host a different `access_address`, or remove the key",
+                              "give each host a different `access_address`, or remove the key `access_address`",
                               "the host has the same access address, %s, as %s", shared, other->ssh);
         }
         if (!host->address || !host_fact(call, host, plugin_format(call, "address %s", host->address)))

@@ -84,7 +84,7 @@ static void judge_program(const struct preflight *preflight, struct host *host, 
                                     program->title, program->oldest),
                       "%s %s%s is too old", program->title, version, source);
     else if (versions_compare(version, program->newest_tried) > 0 && !preflight_own_node(preflight, host))
-        preflight_add(preflight, host, FINDING_NOTE, "the untested version is used anyway",
+        preflight_add(preflight, host, FINDING_NOTE, "this is only a note: the untested version is used anyway",
                       "%s %s%s is newer than the tested version %s", program->title, version, source,
                       program->newest_tried);
 }

@@ -78,7 +78,7 @@ void data_find_strangers(struct cluster *cluster)
             continue;
         member->is_stranger = true;
         member->healthy = false;
-        member->problem = "the member has lost its data, and belongs to a new cluster";
+        member->problem = "the etcd member has lost its data, and belongs to a new cluster instead of the original one";
     }
 }
 

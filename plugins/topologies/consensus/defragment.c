@@ -72,7 +72,7 @@ static int32_t compact(struct cluster *cluster, int64_t wanted, struct defragmen
         return code;
     if (response->status != 200 && !was_compacted(response))
         state->problem = problem_of(cluster, cluster->leader, response);
-    state->message = "the old revisions have been removed";
+    state->message = "the old revisions have been removed from etcd";
     if (space_has_notes(cluster) && cluster_transfer_ms(cluster) > SERVERS_PASS_MS)
         state->pause_ms = SERVERS_PASS_MS;
     return json_set_int(state->progress, "compacted_revision", revision) ? plugin_no_memory(cluster->call)

@@ -113,7 +113,8 @@ static int32_t check_cluster(struct purge *purge)
                                     "enable purging with a rolling restart: memories update %s --set "
                                     "consensus.purge_after_s=%d",
                                     cluster->deployment, PURGE_AFTER_S),
-                      "the etcd members are configured to keep old write-ahead log files");
+                      "the etcd members are configured to keep old write-ahead log files, so the purge can't "
+                      "remove those files");
     if (cluster->has_users)
         return refuse(cluster, MEMORIES_UNSUPPORTED, "disable authentication during the purge: etcdctl auth disable",
                       "etcd's authentication is enabled");

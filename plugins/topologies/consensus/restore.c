@@ -165,8 +165,8 @@ int32_t consensus_restore(struct memories_call *call, const char *request)
         if (!file || !token || !directory || !member->peer_url)
             return plugin_fail(
                 call, MEMORIES_INTERNAL, member->name, NULL,
-                "the restore request lacks the snapshot file, the token, or a member's address or target "
-                "directory");
+                "the restore request lacks the snapshot file, the token that identifies the restore, or a "
+                "member's address or target directory");
         code = make_directory(&cluster, member, file, token, members, directory, now_ms);
     }
     return code ? code : plugin_result(call, json_object_new_object());

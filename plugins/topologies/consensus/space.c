@@ -79,7 +79,7 @@ static const char *describe_use(struct cluster *cluster)
 {
     return cluster_format(cluster,
                           "etcd uses %s, and the server stops accepting notes when etcd uses %s, which is %d %% of "
-                          "etcd's quota",
+                          "etcd's storage quota",
                           space_text(cluster, space_used_bytes(cluster)),
                           space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT);
 }

@@ -29,8 +29,9 @@ int32_t postgres_act(struct memories_call *call, const char *request)
 
     const char *token = json_get_string(cluster.request, "token");
     if (!token)
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL,
-                           "the request to the topology plugin does not describe an action");
+        return plugin_fail(
+            call, MEMORIES_UNSUPPORTED, NULL, NULL,
+            "the request to the topology plugin does not describe an action: it lacks the field `token`");
     if (json_says(cluster.request, "action", "switchover"))
         return postgres_switch_over(&cluster, token);
 

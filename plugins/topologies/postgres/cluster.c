@@ -27,7 +27,7 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
     cluster->deployment = json_get_string(cluster->request, "deployment");
     if (!cluster->deployment || !nodes)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
-                           "the request to the topology plugin lacks its deployment or its nodes");
+                           "the request to the topology plugin lacks the field `deployment` or `nodes`");
     if (json_count(nodes) > NODES_MAX)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL,
                            "the request to the topology plugin has more than %d nodes", NODES_MAX);
@@ -265,7 +265,7 @@ static void judge_standby(const struct postgres *cluster, struct node *node)
     if (runs_as_primary(node))
         node->problem = "the node has lost the leader lock, and is not a standby yet";
     else if (!cluster->primary)
-        node->problem = "the standby has no primary";
+        node->problem = "the standby has no primary to replicate from";
     else if (json_says(sender, "state", "catchup"))
         node->problem = "the standby is catching up with the primary";
     else if (!json_says(sender, "state", "streaming"))

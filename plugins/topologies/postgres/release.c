@@ -97,7 +97,7 @@ static int32_t check(const struct postgres *cluster, json_object *leaving)
         cluster->call, "start the nodes that are down (memories start %s), or restore a backup", cluster->deployment);
     bool may_pass = json_get_int(cluster->request, "elapsed_ms", 0) < START_MS && is_one_starting(cluster, leaving);
     return plugin_fail(cluster->call, may_pass ? MEMORIES_TRANSIENT : MEMORIES_CONFLICT, NULL, hint,
-                       "none of the remaining nodes is known to have every commit");
+                       "none of the remaining nodes is known to have every commit that the primary confirmed");
 }
 
 /* A step towards a primary that stays. */

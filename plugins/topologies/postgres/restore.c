@@ -104,7 +104,8 @@ static bool is_private(int directory)
 static int32_t make_target(const struct restore *restore, const char *path, fill_function *fill)
 {
     if (!path)
-        return plugin_fail(restore->call, MEMORIES_INTERNAL, NULL, NULL, "the restore request lacks a target");
+        return plugin_fail(restore->call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the restore request lacks a target directory for the node's data");
     int target = mkdir(path, 0700) ? -1 : open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     int number = target < 0 ? errno : finish(target, is_private(target) ? fill(restore, target) : EEXIST);
     if (number == ECANCELED)
@@ -153,7 +154,9 @@ int32_t postgres_restore(struct memories_call *call, const char *text)
         return MEMORIES_INTERNAL;
     struct restore restore = { .call = call, .dump = json_get_string(request, "file") };
     if (!json_get_string(request, "token"))
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the restore request has no token");
+        return plugin_fail(
+            call, MEMORIES_INTERNAL, NULL, NULL,
+            "the restore request has no token (the field `token`, which identifies the restore operation)");
     int32_t code = restore.dump ? check_dump(call, restore.dump) : MEMORIES_OK; /* or an archive has the seed */
     if (!code)
         code = found_etcd(&restore, request);

@@ -186,11 +186,12 @@ int32_t postgres_check_update(const struct postgres *cluster)
             present = postgres_major_version(&cluster->nodes[i]);
     json_object *proven = json_get(json_get(cluster->request, "proven"), "postgres");
     if (!json_get(wanted, "version") && json_get(proven, "version") && postgres_tag(cluster->primary, "lineages"))
-        return plugin_fail(cluster->call, MEMORIES_INVALID, "config.postgres.version",
-                           "set postgres.version to the upgraded version in the configuration file",
-                           "the data was upgraded to PostgreSQL %d, but with this configuration a new node would not "
-                           "install that version",
-                           present);
+        return plugin_fail(
+            cluster->call, MEMORIES_INVALID, "config.postgres.version",
+            "in the configuration file, set postgres.version to the version that the data was upgraded to",
+            "the data was upgraded to PostgreSQL %d, but with this configuration a new node would not "
+            "install that version",
+            present);
     bool is_ready = !postgres_first_problem(cluster) && json_count(json_get(spec, "nodes")) == cluster->count;
     if (json_get_int(wanted, "version", 0) > present && !is_ready)
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version",

@@ -104,7 +104,7 @@ static void warn_of_slow_start(struct spec *spec)
     int64_t patience_s = balancing_patience_s(spec->document);
     if (patience_s > (hold_s + 1) / 2)
         spec_warn(spec,
-                  "with this health.start_period_s, a broken version is abandoned only after %" PRId64
+                  "with the configured health.start_period_s, a broken version is abandoned only after %" PRId64
                   " s, but requests are held for only %" PRId64
                   " s: to leave time for the rollback, set network.load_balancer.hold_s to %" PRId64,
                   patience_s, hold_s, 2 * patience_s);

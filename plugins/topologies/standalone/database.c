@@ -149,7 +149,8 @@ int32_t database_expand(struct spec *spec, json_object *workload)
                            "both workload.database and config.uses set DATABASE_URL");
     if (is_on_node && route_of(spec))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
-                           "deploy a PostgreSQL cluster instead, and list the cluster first in config.uses",
+                           "instead of workload.database, deploy a PostgreSQL cluster, and list the cluster first in "
+                           "config.uses",
                            "a node can't have both workload.database and a route to a database deployment listed in "
                            "config.uses");
     if (is_on_node || route_of(spec))
@@ -246,6 +247,6 @@ int32_t standalone_act(struct memories_call *call, const char *text)
         return plugin_fail(
             call, MEMORIES_UNSUPPORTED, NULL,
             "if the database belongs to a deployment listed in `uses`, run the action on that deployment",
-            "the workload has no `database`");
+            "the workload has no `database` key in its configuration");
     return postgresql_act(&(struct postgresql_node){ call, request, NODE, SERVICE });
 }

@@ -69,7 +69,8 @@ static const char *find_obstacle(const struct choice *choice)
     if (balancer_is_wanted(choice->spec) && !balancer_takes(choice->spec, choice->port))
         return "neither a site nor the load balancer routes requests to the port in the variable PORT";
     if (is_listed(choice, choice->first_slot) || is_listed(choice, choice->first_slot + 1))
-        return "workload.ports contains one of the two ports that the old and new versions would use";
+        return "workload.ports contains one of the two ports that the old and new versions would use while "
+               "both run during an update";
     return NULL;
 }
 

@@ -67,7 +67,7 @@ static int32_t refuse_replicas(struct spec *spec, json_object *workload)
         return MEMORIES_OK;
 
     return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program ? program : workload, "replicas"),
-                       "remove the key, or deploy this workload with topology: swarmed",
+                       "remove the key `replicas`, or deploy this workload with topology: swarmed",
                        "a standalone deployment runs only one instance of each program, on its single node");
 }
 

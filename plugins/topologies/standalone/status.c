@@ -87,8 +87,11 @@ static int32_t judge_http(struct probe *probe, json_object *health, const struct
         return MEMORIES_OK;
     const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
     if (reason && probe->refuses_check)
-        reason = plugin_format(call, "%s; if the program refuses \"Host: %s\", set workload.health.host", reason,
-                               host ? host : probe->authority);
+        reason =
+            plugin_format(call,
+                          "%s; if the program refuses \"Host: %s\", set workload.health.host to a host name that the "
+                          "program accepts",
+                          reason, host ? host : probe->authority);
     const char *path = json_get_string(health, "path");
     return set_problem(probe, reason ? plugin_format(call, "%s%s: %s", probe->address, path, reason) : NULL);
 }

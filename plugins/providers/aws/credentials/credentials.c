@@ -193,7 +193,7 @@ static int32_t find_source_profiles(struct credential_search *search, const char
             return MEMORIES_OK;
         if (!settings_has_profile(search->setting->settings, next))
             return wrong_profile(
-                search, search->profile, "correct source_profile, or add the profile",
+                search, search->profile, "correct the `source_profile` setting, or add the profile that it names",
                 plugin_format(search->call, "sets source_profile = %s, but that profile does not exist", next));
     }
 }

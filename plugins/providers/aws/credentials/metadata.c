@@ -31,7 +31,7 @@ static int32_t no_answer(struct memories_call *call, const char *who, const char
                          const struct memories_http_response *response)
 {
     struct memories_error_detail error =
-        url_refusal(call, response, url, plugin_format(call, "the %s returned no credentials", who));
+        url_refusal(call, response, url, plugin_format(call, "the %s returned no credentials for AWS", who));
     return error.message ? plugin_host->fail(call, &error) : plugin_no_memory(call);
 }
 
@@ -89,8 +89,9 @@ int32_t credentials_from_container(const struct credential_search *search, struc
     if (!url)
         return MEMORIES_OK;
     if (!is_trusted(url))
-        return plugin_fail(call, MEMORIES_DENIED, "AWS_CONTAINER_CREDENTIALS_FULL_URI", "use https, or a local address",
-                           "credentials are not fetched from %s without TLS", url);
+        return plugin_fail(
+            call, MEMORIES_DENIED, "AWS_CONTAINER_CREDENTIALS_FULL_URI", "use https, or a local address",
+            "container credentials are not fetched from %s without TLS, because that address is not local", url);
     int32_t code = FIRST_FAILURE(authorization(call, &header), ask_container(call, url, header, &response));
     if (code)
         return code;

@@ -42,8 +42,8 @@ int32_t credentials_from_role(const struct credential_search *search, const stru
 {
     const char *role = credential_setting(search, "role_arn"), *mfa = credential_setting(search, "mfa_serial");
     const char *name = session_name(search, credential_setting(search, "role_session_name"));
-    const char *what =
-        plugin_format(search->call, "role %s (profile %s), assumed with %s", role, search->profile, source->source);
+    const char *what = plugin_format(search->call, "role %s (profile %s), assumed with the credentials from %s", role,
+                                     search->profile, source->source);
     if (mfa)
         return plugin_fail(search->call, MEMORIES_UNSUPPORTED,
                            plugin_format(search->call, "profile %s", search->profile),
@@ -75,8 +75,10 @@ int32_t credentials_from_web_identity(const struct credential_search *search, st
     if (!file)
         return MEMORIES_OK;
     if (!role)
-        return plugin_fail(search->call, MEMORIES_DENIED, "AWS_ROLE_ARN", "set the role with AWS_ROLE_ARN or role_arn",
-                           "a web identity token is set (%s), but no role is set", source);
+        return plugin_fail(search->call, MEMORIES_DENIED, "AWS_ROLE_ARN",
+                           "set the role that the token assumes, with the variable AWS_ROLE_ARN or the profile's "
+                           "`role_arn` setting",
+                           "a web identity token is set (%s), but no role is set for the token to assume", source);
     int32_t code = setting_read_token(search->call, "the web identity token", (struct setting){ file, source }, &token);
     if (code)
         return code;

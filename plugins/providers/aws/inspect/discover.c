@@ -113,7 +113,8 @@ static void add_alarms(struct discovery *discovery, const struct aws_list *list,
     /* The permissions for CloudWatch may be left out. */
     if (list->error.code && list->error.code != MEMORIES_DENIED)
         plugin_log(discovery->call, MEMORIES_LOG_WARNING,
-                   "can't search for alarms that are missing from the stored state: %s", list->error.message);
+                   "can't search AWS for CloudWatch alarms that are missing from the stored state: %s",
+                   list->error.message);
     json_each(list->items, item) {
         const char *name = json_get_string(item, "AlarmName");
         const char *key =

@@ -74,7 +74,7 @@ static int32_t take(struct discovery *discovery, struct snapshot *snapshot, cons
         const struct memories_error_detail *error = &snapshot->lists[list].error;
         if (error->code == MEMORIES_DENIED)
             plugin_log(discovery->call, MEMORIES_LOG_WARNING,
-                       "can't search for load balancer resources that are missing from the stored state: %s",
+                       "can't search AWS for load balancer resources that are missing from the stored state: %s",
                        error->message);
         else if (error->code)
             code = plugin_host->fail(discovery->call, error);

@@ -30,7 +30,7 @@ static void check_profile(struct doctor *doctor, const struct settings *settings
     bool is_there = settings_has_profile(settings, settings->profile);
     doctor_add(doctor, "profile", "ok",
                plugin_format(doctor->call, "%s, %s%s", settings->profile, source_of_profile(settings),
-                             is_there ? "" : "; not defined in any file"),
+                             is_there ? "" : "; not defined in any file of the AWS configuration"),
                NULL);
 }
 

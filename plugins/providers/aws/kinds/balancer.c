@@ -238,7 +238,7 @@ int listeners_add_foreign(const struct snapshot *snapshot, const struct objects 
         if (json_has_string(own, port))
             continue;
 
-        json_object *entry = difference_add(names, NULL, "a listener was added for port %s", port);
+        json_object *entry = difference_add(names, NULL, "a listener was added for port %s of the load balancer", port);
         json_object *unwanted = json_set_new_object(entry, "unwanted");
         failed = json_set_bool(entry, "opens_port", true) |
                  json_set_format(unwanted, "key", "added listener/%s", port) |

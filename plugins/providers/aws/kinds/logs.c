@@ -112,7 +112,8 @@ static int32_t join(struct objects *objects, const struct object *object, struct
     if (owners->creator)
         return ask(objects, "TagResource", with_user(objects, object, false), reply);
     plugin_log(objects->call, MEMORIES_LOG_WARNING,
-               "the log group %s already exists: it is used unchanged, and will not be deleted",
+               "the log group %s already exists: it is used unchanged, and will not be deleted with the "
+               "deployment",
                object_text(object, "log_group"));
     return MEMORIES_OK;
 }

@@ -156,8 +156,8 @@ static void take_monitoring(struct objects *objects, bool on, struct object *con
 {
     if (error->code == MEMORIES_DENIED)
         plugin_log(objects->call, MEMORIES_LOG_WARNING, "%s: %s",
-                   on ? "alerts with a duration below five minutes will lack data, because detailed monitoring can't "
-                        "be enabled"
+                   on ? "alerts with a duration below five minutes will lack data, because EC2's detailed monitoring "
+                        "can't be enabled"
                       : "AWS continues to bill detailed monitoring, because the request to disable it was denied",
                    error->message);
     for (size_t i = 0; error->code && error->code != MEMORIES_DENIED && i < count; i++)

@@ -90,12 +90,13 @@ static void adopt_launched(struct objects *objects, struct object *object, struc
         object_note_seen(objects, object);
         object_answer(objects, object, MEMORIES_STATE_PENDING, observed->outputs, 1);
     } else if (observed->is_promised) {
-        object_fail(objects, object,
-                    &(struct memories_error_detail){
-                        .size = sizeof(struct memories_error_detail),
-                        .code = MEMORIES_TRANSIENT,
-                        .retry_after_ms = DOUBTS_LOOK_MS,
-                        .message = "the instance was launched in a batch, and AWS does not list it yet" });
+        object_fail(
+            objects, object,
+            &(struct memories_error_detail){
+                .size = sizeof(struct memories_error_detail),
+                .code = MEMORIES_TRANSIENT,
+                .retry_after_ms = DOUBTS_LOOK_MS,
+                .message = "the instance was launched together with other instances, and AWS does not list it yet" });
     } else if (!json_get(object->inputs, "address") && !launch_is_known(aws_of(objects), object)) {
         object_waits_for_doubt(objects, object);
     }

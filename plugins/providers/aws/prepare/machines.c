@@ -233,8 +233,8 @@ static void note_missing_metrics(struct preparation *preparation, const struct d
     bool wanted = json_has_string(metrics, "disk_io") || json_find(alerts, "type", "disk");
     if (wanted && json_get_bool(monitoring, "enabled", true) && json_says(type, "hypervisor", "xen"))
         preparation_note(preparation, preparation_where(preparation, demand),
-                         "EC2 has no disk metrics for a %s, so the metric disk_io and its alarm are unavailable; "
-                         "instance types of the Nitro system have these metrics",
+                         "EC2 has no disk metrics for a %s instance, so the metric `disk_io` and its alarm are "
+                         "unavailable; instance types of the Nitro system have these metrics",
                          demand->chosen_type);
 }
 

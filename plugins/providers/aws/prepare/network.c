@@ -246,11 +246,12 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
     if (find_subnet(chosen_subnets(preparation), range->name, zone, pool))
         return MEMORIES_OK;
     if (!find_block(preparation, ranges, range, &block))
-        return plugin_fail(preparation->call, MEMORIES_INVALID,
-                           range->is_fixed ? "config.network.subnets" : "config.network.cidr",
-                           "use a larger CIDR block, or fewer zones",
-                           "the CIDR block of the %s is too small to extend the subnet %s to one more zone (%s)",
-                           range->is_fixed ? "subnet" : "network", range->name, zone);
+        return plugin_fail(
+            preparation->call, MEMORIES_INVALID, range->is_fixed ? "config.network.subnets" : "config.network.cidr",
+            "use a larger CIDR block, or fewer zones",
+            "the CIDR block of the %s is too small to extend the subnet %s to one more availability zone "
+            "(%s)",
+            range->is_fixed ? "subnet" : "network", range->name, zone);
     preparation->failed |= json_add_object(chosen_subnets(preparation), JSON_TEXT("key", key),
                                            JSON_TEXT("name", range->name), JSON_TEXT("zone", zone),
                                            JSON_TEXT("cidr", BLOCK_TEXT(block)), JSON_BOOL("public", range->is_public));
@@ -330,16 +331,18 @@ static int32_t check_existing(struct preparation *preparation)
         return plugin_host->fail(preparation->call, &failed->error);
     json_each_while(subnets, subnet, vpc)
         if (strcmp(json_get_string(subnet, "vpcId"), vpc) != 0)
-            return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_ids", "choose subnets of one VPC",
-                               "the subnets are not all in one VPC");
+            return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_ids",
+                               "choose subnets that all belong to the same VPC", "the subnets are not all in one VPC");
     if (wanted && vpc && strcmp(wanted, vpc) != 0)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id", "correct vpc_id, or remove it",
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id",
+                           "correct the key `vpc_id`, or remove it",
                            "the subnets are in %s, which is not the VPC given in vpc_id", vpc);
     json_each_while(questions_items(questions_of(preparation), ASK_GROUPS), group, vpc)
         if (strcmp(json_get_string(group, "vpcId"), vpc) != 0)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
                                "choose security groups in the same VPC as the subnets",
-                               "%s is not in %s, the VPC of the subnets", json_get_string(group, "groupId"), vpc);
+                               "the security group %s is not in %s, the VPC of the subnets",
+                               json_get_string(group, "groupId"), vpc);
     return MEMORIES_OK;
 }
 

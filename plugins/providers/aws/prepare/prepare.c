@@ -172,8 +172,9 @@ static int32_t note_agent_policy(struct preparation *preparation)
     json_object *config = preparation->cloud->config;
     if (node_role_of(config, "iam_instance_profile") && aws_needs_agent(preparation->spec))
         preparation_note(preparation, archive_role_of(config) ? ARCHIVE_ROLE_WHERE : "config.iam_instance_profile",
-                         "an instance can have only one instance profile: logs and memory metrics reach CloudWatch "
-                         "only if the profile's role has the policy CloudWatchAgentServerPolicy");
+                         "an instance can have only one instance profile, so the one that you configured is used: "
+                         "logs and memory metrics reach CloudWatch only if the profile's role has the policy "
+                         "CloudWatchAgentServerPolicy");
     return MEMORIES_OK;
 }
 

@@ -117,10 +117,12 @@ static int32_t try_tagging(struct preparation *preparation, json_object *questio
     if (!has_code(preparation, ASK_MAY_TAG, "UnauthorizedOperation"))
         return machines_fail_question(preparation, ASK_MAY_TAG, id);
 
-    const char *hint = plugin_format(preparation->call,
-                                     POLICY_HINT "the statement Adoption; or run: aws ec2 create-tags --resources %s "
-                                                 "--tags Key=" TAG_DEPLOYMENT ",Value=%s",
-                                     id, deployment);
+    const char *hint = plugin_format(
+        preparation->call,
+        POLICY_HINT
+        "the policy statement named Adoption; or run: aws ec2 create-tags --resources %s --tags Key=" TAG_DEPLOYMENT
+        ",Value=%s",
+        id, deployment);
     return plugin_fail(
         preparation->call, MEMORIES_DENIED, "AWS permissions", hint,
         "an adopted volume must be tagged, but these credentials are not authorized to perform ec2:CreateTags on %s",

@@ -59,7 +59,7 @@ static int32_t check_speed(struct preparation *preparation, const char *where, j
     if (throughput > iops / IOPS_PER_THROUGHPUT)
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, where,
-            plugin_format(preparation->call, "add `iops: %lld`, or set a throughput of at most %lld",
+            plugin_format(preparation->call, "add `iops: %lld`, or set a throughput of at most %lld MB/s",
                           (long long)(throughput * IOPS_PER_THROUGHPUT), (long long)(iops / IOPS_PER_THROUGHPUT)),
             "a disk with %lld iops does not support a throughput of %lld MB/s", (long long)iops, (long long)throughput);
     return MEMORIES_OK;

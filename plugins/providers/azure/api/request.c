@@ -44,7 +44,8 @@ static int32_t locate(struct memories_call *call, const void *setting, const str
     const char *name = azure_service_name(request->service), *base = cloud->services[request->service].url;
     if (!base) {
         reply->error = rest_error(call, request, MEMORIES_UNSUPPORTED, "was not sent");
-        reply->error.cause = plugin_format(call, "the endpoint of %s in the cloud %s is unknown", name, cloud->name);
+        reply->error.cause =
+            plugin_format(call, "the endpoint of the Azure service %s in the cloud %s is unknown", name, cloud->name);
         reply->error.hint = request->service == AZURE_LOGS ? "set the endpoint in AZURE_LOG_ANALYTICS_ENDPOINT" : NULL;
     } else if (is_url(request->path) && !azure_service_has(cloud, request->service, request->path)) {
         reply->error = rest_error(call, request, MEMORIES_DENIED, "was not sent");

@@ -110,7 +110,7 @@ static int32_t check(struct memories_call *call, const char *source, const char 
         return MEMORIES_OK;
     if ((!url_read(*url).is_https && !url_is_loopback(*url)) || strpbrk(*url, "?#"))
         return plugin_fail(call, MEMORIES_INVALID, source, "use the form https://host[:port]",
-                           "\"%s\" is not the https URL of a service", *url);
+                           "the Azure endpoint \"%s\" is not the https URL of a service", *url);
     while (length && (*url)[length - 1] == '/')
         length--;
     *url = plugin_format(call, "%.*s", (int)length, *url);

@@ -19,7 +19,7 @@ static int32_t from_environment(const struct azure_search *search, struct access
         return MEMORIES_OK;
     if (token[strcspn(token, " \t\r\n")])
         return plugin_fail(search->call, MEMORIES_DENIED, "AZURE_ACCESS_TOKEN",
-                           "the variable must contain only the token",
+                           "the variable AZURE_ACCESS_TOKEN must contain only the token, without spaces or line breaks",
                            "there is no access token in AZURE_ACCESS_TOKEN");
     *found = (struct access_token){ .text = token, .source = "AZURE_ACCESS_TOKEN" };
     return MEMORIES_OK;

@@ -108,7 +108,7 @@ static int32_t answer_arc(struct memories_call *call, const char *url, const str
     if (!path)
         return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT",
                            "unset or correct the variable IDENTITY_ENDPOINT",
-                           "the service at this endpoint responds as an Azure Arc agent, but does not name one of "
+                           "the service at IDENTITY_ENDPOINT responds as an Azure Arc agent, but does not name one of "
                            "the agent's key files");
     int problem = file_read(path, &key);
     if (problem || strlen(key) > ARC_KEY_BYTES_MAX)

@@ -39,7 +39,8 @@ const char *azure_oauth_url(const struct azure_search *search, const char *tenan
     static const char characters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-";
     const char *url = NULL;
     if (tenant[strspn(tenant, characters)])
-        plugin_fail(search->call, MEMORIES_INVALID, where, "give the tenant's id, or one of its domains",
+        plugin_fail(search->call, MEMORIES_INVALID, where,
+                    "give the Azure tenant's id, or one of the tenant's domain names",
                     "\"%s\" is not the id of a tenant", tenant);
     else if (!(url = plugin_format(search->call, "%s/%s/oauth2/v2.0/token", search->cloud->login, tenant)))
         plugin_no_memory(search->call);

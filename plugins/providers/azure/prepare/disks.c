@@ -83,7 +83,7 @@ static int32_t check_change(struct preparation *preparation, const struct demand
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
                            "keep the current disk type; to see where a type is offered, run: az vm list-skus "
                            "--resource-type disks --output table",
-                           "%s is not offered at the node's location in %s", type, preparation->region);
+                           "the disk type %s is not offered at the node's location in %s", type, preparation->region);
     if (azure_disk_is_convertible(present) && size <= ATTACHED_GROWTH_MAX_GB &&
         json_get_int(wanted, "size", 0) > ATTACHED_GROWTH_MAX_GB)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,

@@ -188,7 +188,7 @@ int32_t images_choose(struct preparation *preparation)
             code = choose_image(preparation, i);
         if (!code && image_is_missed(preparation, earlier) && !json_object_equal(earlier, json_get(images, name)))
             preparation_note(preparation, "image",
-                             "%s is no longer available: new nodes use the newest version of that image",
+                             "the image %s is no longer available: new nodes use the newest version of that image",
                              image_label(preparation, earlier));
     }
     return code;

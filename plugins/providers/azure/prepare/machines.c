@@ -490,9 +490,9 @@ static int32_t check_size(struct preparation *preparation, struct demand *demand
         return machine_refuse_hardware(preparation, demand, lack);
     demand->chosen_type = name_of(size);
     if (demand->zone && !is_sold(size, demand->zone))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "choose another zone or vm_size, or remove the key `zone`",
-                           "%s is not offered in the zone %s of %s", demand->type, demand->zone, preparation->region);
+        return plugin_fail(
+            preparation->call, MEMORIES_INVALID, where, "choose another zone or vm_size, or remove the key `zone`",
+            "the VM size %s is not offered in the zone %s of %s", demand->type, demand->zone, preparation->region);
     return MEMORIES_OK;
 }
 

@@ -116,8 +116,8 @@ static int32_t judge_group(struct preparation *preparation, const struct questio
                            "deployment",
                            asked, owner);
     preparation_note(preparation, "resource group",
-                     "%s already exists (in %s): in this resource group, only the deployment's own resources are "
-                     "changed and deleted",
+                     "the resource group %s already exists (in %s): in this resource group, only the deployment's "
+                     "own resources are changed and deleted",
                      asked, region ? region : "?");
     preparation->failed |= json_set_bool(home, "existing", true);
     return MEMORIES_OK;

@@ -31,9 +31,10 @@ static int32_t check_creation(struct preparation *preparation, json_object *succ
     int32_t code = preparation_ask(preparation, &question, 1);
     for (size_t i = 0; !code && question.answer && i < ARRAY_COUNT(actions); i++)
         if (!azure_permissions_allow(question.answer, actions[i]))
-            code = plugin_fail(preparation->call, MEMORIES_DENIED, "permissions",
-                               "add the missing permission to your role, as in docs/providers/azure-role.json",
-                               "to create a machine, the credentials need the action %s", actions[i]);
+            code =
+                plugin_fail(preparation->call, MEMORIES_DENIED, "permissions",
+                            "add the missing permission to your role, as in docs/providers/azure-role.json",
+                            "to create a machine, the credentials need the action %s in their Azure role", actions[i]);
     return code;
 }
 

@@ -135,7 +135,7 @@ static void read_parts(struct memories_call *call, const struct memories_http_re
         responses[i] = (struct memories_http_response){
             .size = whole->size,
             .error_code = MEMORIES_TRANSIENT,
-            .error = "the request is missing from the response to its batch of Google Cloud API "
+            .error = "the result of the request is missing from the response to its batch of Google Cloud API "
                      "requests",
             .sent = 1
         };

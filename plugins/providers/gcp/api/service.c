@@ -58,7 +58,7 @@ static const char *use_override(struct memories_call *call, enum gcp_service ser
     if (!host || (strncasecmp(url, "http://", 7) && strncasecmp(url, "https://", 8)) || !host[3] || host[3] == '/' ||
         strpbrk(url, "?#@ \r\n")) {
         plugin_fail(call, MEMORIES_INVALID, source, "use the form https://host[:port]/path/",
-                    "\"%s\" is not the URL of a service (%s)", url, services[service].name);
+                    "the endpoint \"%s\" is not the URL of a service (%s)", url, services[service].name);
         return NULL;
     }
     size_t length = strlen(url);

@@ -12,20 +12,20 @@ const char *credential_member(const struct credential_search *search, json_objec
     if (text && *text)
         return text;
     plugin_fail(search->call, MEMORIES_DENIED, search->where, "get a new copy of the credentials file from its source",
-                "the credentials in %s have no %s", search->where, name);
+                "the credentials in %s have no %s field", search->where, name);
     return NULL;
 }
 
 int32_t credential_wrong_url(const struct credential_search *search, const char *name, const char *url,
                              const char *wanted)
 {
-    return plugin_fail(search->call, MEMORIES_DENIED, search->where,
-                       plugin_format(search->call,
-                                     "ask the issuer of the credentials file about this address; the expected value "
-                                     "is %s",
-                                     wanted),
-                       "%s in %s is %s, which is not a trusted address for sending credentials", name, search->where,
-                       url);
+    return plugin_fail(
+        search->call, MEMORIES_DENIED, search->where,
+        plugin_format(search->call,
+                      "ask the issuer of the credentials file why the file contains this URL; the expected value "
+                      "is %s",
+                      wanted),
+        "the field %s in %s is %s, which is not a trusted address for sending credentials", name, search->where, url);
 }
 
 /* As Google's libraries have it: the file's universe has to be the one that is configured. */

@@ -24,8 +24,8 @@ int32_t credentials_from_impersonation(const struct credential_search *search, j
     if (!source || ++inner.depth > DEPTH_MAX)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where,
                            "get a new copy of the credentials file from its source",
-                           source ? "the source_credentials in %s are nested too deeply"
-                                  : "the credentials in %s have no source_credentials",
+                           source ? "the `source_credentials` objects in %s are nested too deeply"
+                                  : "the credentials in %s have no source_credentials field",
                            search->where);
     int32_t code = credentials_from_document(&inner, source, found);
     return code ? code

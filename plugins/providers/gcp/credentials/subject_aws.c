@@ -57,9 +57,9 @@ static int32_t read_keys(const struct credential_search *search, json_object *so
 {
     const char *url = json_get_string(source, "url"), *role = NULL, *text = NULL;
     if (!url)
-        return plugin_fail(search->call, MEMORIES_DENIED, search->where,
-                           "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "there are no AWS credentials for %s",
-                           search->where);
+        return plugin_fail(
+            search->call, MEMORIES_DENIED, search->where, "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+            "there are no AWS credentials for the workload identity federation that %s configures", search->where);
     int32_t code = ask(search, "GET", url, header, &role);
     if (!code)
         code = ask(search, "GET", plugin_format(search->call, "%s/%.*s", url, (int)strcspn(role, "\r\n"), role), header,
@@ -83,7 +83,8 @@ static int32_t read_region(const struct credential_search *search, json_object *
     const char *url = json_get_string(source, "region_url"), *zone = NULL;
     if (!url)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where, "set AWS_REGION",
-                           "no AWS region is specified for %s", search->where);
+                           "no AWS region is specified for the workload identity federation that %s configures",
+                           search->where);
     int32_t code = ask(search, "GET", url, header, &zone);
     if (code)
         return code;
@@ -174,7 +175,8 @@ int32_t subject_from_aws(const struct credential_search *search, json_object *do
     if (!json_says(source, "environment_id", "aws1") || !url)
         return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
                            "recreate the file with: gcloud iam workload-identity-pools create-cred-config … --aws",
-                           "%s does not describe a supported AWS environment (aws1)", search->where);
+                           "the credentials file %s does not describe a supported AWS environment (aws1)",
+                           search->where);
     int32_t code = find_caller(search, source, &caller);
     if (code)
         return code;

@@ -48,8 +48,11 @@ static int32_t headers_of(const struct credential_search *search, json_object *s
     json_each_member(json_get_object(source, "headers"), name, value) {
         const char *text = json_object_get_string(value);
         if (count == HEADERS_MAX || strpbrk(name, ":\r\n") || !text || strpbrk(text, "\r\n"))
-            return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL,
-                               "the headers of credential_source in %s can't be sent", search->where);
+            return plugin_fail(
+                search->call, MEMORIES_DENIED, search->where, NULL,
+                "the headers of credential_source in %s can't be sent: there are too many, or one of them is "
+                "not a valid HTTP header",
+                search->where);
         headers[count] = plugin_format(search->call, "%s: %s", name, text);
         if (!headers[count++])
             return plugin_no_memory(search->call);
@@ -137,8 +140,8 @@ static int32_t from_program(const struct credential_search *search, json_object 
     const char *command = json_get_string(program, "command"), *path = json_get_string(program, "output_file");
     AUTO_FREE char *kept = NULL;
     if (!command || !*command)
-        return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL, "%s names no command to run",
-                           search->where);
+        return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL,
+                           "the credentials file %s names no command to run for obtaining a token", search->where);
     if (!allowed || strcmp(allowed, "1") != 0)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where,
                            "if you trust the credentials file, run: export GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES=1",
@@ -174,6 +177,7 @@ int32_t subject_from_source(const struct credential_search *search, json_object 
     if (url)
         return from_url(search, source, url, subject);
     return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
-                       "use a credential_source with file, url or executable",
+                       "use a credentials file whose `credential_source` has one of the fields file, url or "
+                       "executable",
                        "the token source described in %s is not supported", search->where);
 }

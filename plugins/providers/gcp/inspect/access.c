@@ -79,16 +79,17 @@ static const struct area {
     { "serviceusage", "check of enabled APIs", "warning", "roles/serviceusage.serviceUsageViewer", false },
     { STATIC_AREA, "network.static_ips", "warning", "roles/compute.admin", false },
     { BALANCER_AREA, "network.load_balancer", "warning", "roles/compute.admin", false },
-    { DISK_AREA, "new deployments with separate data disks, larger or faster disks", "warning", "roles/compute.admin",
-      false },
+    { DISK_AREA, "creating deployments with separate data disks, and making disks larger or faster", "warning",
+      "roles/compute.admin", false },
     { GPU_AREA, "changing the GPUs of an existing node", "warning", "roles/compute.admin", false },
     { CUSTOM_AREA, "types such as n2-custom-4-8192", "warning", "roles/compute.admin", false },
     { IMAGE_AREA, "the project's own images", "warning", "roles/compute.imageUser", false },
-    { QUOTAS_AREA, "check of the project-wide quotas", "warning", "roles/compute.viewer", false },
-    { CONSOLE_AREA, "console output of a node that fails to start", "warning", "roles/compute.viewer", false },
+    { QUOTAS_AREA, "checking the project-wide quotas", "warning", "roles/compute.viewer", false },
+    { CONSOLE_AREA, "reading the console output of a node that fails to start", "warning", "roles/compute.viewer",
+      false },
     { REPAIR_AREA, "repair of a node that was suspended, or whose data disk was detached", "warning",
       "roles/compute.admin", false },
-    { BILLED_AREA, "credentials that name this project as their quota project", "warning",
+    { BILLED_AREA, "using credentials that name this project as their quota project", "warning",
       "roles/serviceusage.serviceUsageConsumer", false },
 };
 #define AREAS ARRAY_COUNT(areas)
@@ -126,12 +127,13 @@ static bool check_service(const struct access *access, const struct area *area, 
     if (!strcmp(state, "ENABLED"))
         doctor_add(access->doctor, name, "ok", "on", NULL);
     else
-        doctor_add(access->doctor, name, area->status,
-                   plugin_format(call, "disabled in the project %s; required for: %s", access->project, area->use),
-                   plugin_format(call,
-                                 "enable the API, and wait a few minutes: gcloud services enable %s.googleapis.com "
-                                 "--project=%s",
-                                 service_of(area), access->project));
+        doctor_add(
+            access->doctor, name, area->status,
+            plugin_format(call, "this API is disabled in the project %s; required for: %s", access->project, area->use),
+            plugin_format(call,
+                          "enable the API, and wait a few minutes: gcloud services enable %s.googleapis.com "
+                          "--project=%s",
+                          service_of(area), access->project));
     return true;
 }
 

@@ -60,7 +60,9 @@ static int32_t check_identity(struct doctor *doctor, struct gcp_client *client, 
                NULL);
     if (identity.quota_project)
         doctor_add(doctor, "quota project", "ok",
-                   plugin_format(doctor->call, "requests count against the quota of %s", identity.quota_project), NULL);
+                   plugin_format(doctor->call, "API requests count against the quota of the project %s",
+                                 identity.quota_project),
+                   NULL);
     return doctor_tell(doctor);
 }
 

@@ -159,7 +159,9 @@ static int firewall_compare(const struct object *object, json_object *seen, json
     int failed = 0;
     if (json_get(seen, "sourceTags") || json_get(seen, "sourceServiceAccounts"))
         failed = json_set_bool(
-            difference_add(names, NULL, "the firewall allows traffic from instances by tag or service account"),
+            difference_add(names, NULL,
+                           "the firewall allows traffic from instances by tag or service account, which the "
+                           "configuration does not ask for"),
             "opens_port", true);
     return failed | compare_list(seen, "sourceRanges", object, "sources", names) |
            compare_list(seen, "allowed", object, "allowed", names);

@@ -103,7 +103,7 @@ static int32_t refuse_pair(struct preparation *preparation, const struct demand 
                                      type[0] == 'h' ? "c3-standard-4" : "n2-standard-4",
                                      series_usual_disk(demand->chosen_type), effect);
     return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand), hint,
-                       "%s can't use a %s disk of type %s", demand->chosen_type, role, type);
+                       "the machine type %s can't use a %s disk of type %s", demand->chosen_type, role, type);
 }
 
 static int32_t check_change(struct preparation *preparation, const struct demand *demand, const char *role,

@@ -66,8 +66,8 @@ static int32_t take_image(struct preparation *preparation, size_t which, const s
                            "use the image's family (projects/P/global/images/family/F), or remove the key `image`",
                            "the image %s is obsolete, and Google Cloud no longer creates machines from it", asked);
     if (strstr(asked, "projects/debian-cloud/"))
-        preparation_note(preparation, "config.image", "%s may lack cloud-init, without which nothing runs on the nodes",
-                         asked);
+        preparation_note(preparation, "config.image",
+                         "the image %s may lack cloud-init, without which nothing runs on the nodes", asked);
     json_object *choice =
         json_set_new_object(json_get_object(preparation->choices, "images"), architectures[which].name);
     preparation->failed |= json_set_string(choice, "id", link_path(json_get_string(question->answer, "selfLink"))) |
@@ -128,7 +128,7 @@ static int32_t choose_again(struct preparation *preparation, bool chosen[ARCHITE
             continue;
         chosen[which[i]] = false;
         preparation_note(preparation, "image",
-                         "%s is no longer available: new nodes use the newest version of that image",
+                         "the image %s is no longer available: new nodes use the newest version of that image",
                          questions[i].path);
     }
     return code;

@@ -133,7 +133,8 @@ static int32_t take_existing(struct preparation *preparation, const char *path)
     if (region && strcmp(region, preparation->region) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnetwork",
                            plugin_format(preparation->call, "set `region: %s`, or choose another subnet", region),
-                           "the subnet is in %s, but the nodes are configured for %s", region, preparation->region);
+                           "the subnet is in %s, but the nodes are configured for the region %s", region,
+                           preparation->region);
     json_object *network = json_set_new_object(preparation->choices, "network");
     json_object *chosen = json_add_new_object(json_set_new_array(preparation->choices, "subnets"));
     const char *network_path = link_path(json_get_string(seen, "network"));
@@ -211,7 +212,7 @@ static int32_t check_subnets_free(struct preparation *preparation)
         if (taker)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr",
                                "set network.cidr to a CIDR block that is free in the network, or remove that key",
-                               "%s is not free: it overlaps the network's subnet %s", cidr, taker);
+                               "the CIDR block %s is not free: it overlaps the network's subnet %s", cidr, taker);
     }
     return MEMORIES_OK;
 }

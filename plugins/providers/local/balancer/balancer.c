@@ -114,7 +114,9 @@ static int32_t refuse_port(const char *address, uint16_t port, enum port_state s
     if (state == PORT_TAKEN) {
         problem_set(problem, MEMORIES_CONFLICT, "port %u is already in use on %s, the load balancer's address", port,
                     address);
-        return problem_hint(problem, "stop the program that listens there: ss -ltnp src %s:%u", address, port);
+        return problem_hint(problem,
+                            "stop the program that listens on that port; to find the program, run: ss -ltnp src %s:%u",
+                            address, port);
     }
     port_problem(problem, state, port);
     return problem_hint(

@@ -40,7 +40,9 @@ static const char *word(const char *text, const char *allowed, struct problem *p
 {
     if (text && *text && !text[strspn(text, allowed)])
         return text;
-    problem_set(problem, MEMORIES_INVALID, "\"%s\" is not valid in the load balancer's configuration",
+    problem_set(problem, MEMORIES_INVALID,
+                "the value \"%s\" is not valid in the load balancer's configuration: it is empty or contains "
+                "a character that is not allowed",
                 text ? text : "");
     return "";
 }

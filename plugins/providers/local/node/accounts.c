@@ -60,7 +60,7 @@ static int32_t refuse_without_id(const char *name, struct problem *error)
 {
     problem_set(error, MEMORIES_FAILED, "no user or group id from %u to %u is free for %s", FIRST_ID,
                 FIRST_ID + ID_COUNT - 1, name);
-    return problem_hint(error, "create the account or group on this machine");
+    return problem_hint(error, "create the service's user account or group on this machine yourself");
 }
 
 /* Adds either the accounts that are apart, or the other ones. */

@@ -60,7 +60,7 @@ static void advise(struct problem *error, int number, const char *path)
         problem_hint(error, "the interpreter after #! in the first line does not exist, or that line ends with a "
                             "carriage return");
     else if (number == ENOENT || number == ENOTDIR)
-        problem_hint(error, "correct the path, or put the program at that path");
+        problem_hint(error, "correct the path of the program, or put the program at that path");
 }
 
 char *child_find_program(const char *search_path, const char *name, const char *what, struct problem *error)

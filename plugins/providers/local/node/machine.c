@@ -43,7 +43,8 @@ static int32_t mount_root(const struct node_definition *definition, int director
         root, directory, directory);
     if (!mount("overlay", NODE_MACHINE_ROOT, "overlay", 0, options))
         return MEMORIES_OK;
-    problem_set_errno(error, errno, "can't mount the machine's own files in %s as an overlay on %s", path,
+    problem_set_errno(error, errno,
+                      "can't mount the machine's own files in %s as an overlay on the root file system %s", path,
                       definition->machine_root);
     return problem_hint(
         error, "the state directory must be on a file system that supports a writable overlay, such as ext4 or xfs");
@@ -57,7 +58,7 @@ int32_t machine_furnish(const struct node_definition *definition, int directory,
         const char *source = SHORT_TEXT(64, "/proc/self/fd/%d/%s", directory, shares[i].directory);
         if (namespace_make_directories(shares[i].place) || chmod(source, shares[i].mode) ||
             mount(source, shares[i].place, "none", MS_BIND, NULL))
-            failed = problem_set_errno(error, errno, "can't mount the directory %s/%s in the machine", path,
+            failed = problem_set_errno(error, errno, "can't mount the directory %s/%s in the node's container", path,
                                        shares[i].directory);
     }
     /* The log of the last boot is renamed, so that it is not taken for that of this one. */

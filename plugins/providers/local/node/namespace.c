@@ -187,7 +187,7 @@ static int32_t mount_private(char *const *paths, int directory, const char *node
     for (; paths && *paths; paths++) {
         const char *source = SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/run/private%s", directory, *paths);
         if (namespace_make_directories(source) || mount(source, *paths, "none", MS_BIND, NULL))
-            return problem_set_errno(error, errno, "can't give the node a private %s", *paths);
+            return problem_set_errno(error, errno, "can't give the node a private %s directory", *paths);
     }
     return MEMORIES_OK;
 }

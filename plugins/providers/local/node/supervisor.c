@@ -130,7 +130,7 @@ static void command_ended(struct supervisor *supervisor, int status)
         return;
     }
     if (commands_note_success(supervisor->setup.directory, supervisor->definition->command_list, ++commands->next))
-        log_file_printf(&supervisor->log, "can't write " NODE_COMMANDS_FILE ", the command will run again: %s",
+        log_file_printf(&supervisor->log, "can't write " NODE_COMMANDS_FILE ", so the command will run again: %s",
                         strerror(errno));
     if (!supervisor->stopping)
         run_next_command(supervisor);

@@ -34,7 +34,8 @@ static int32_t map_ids(const char *program, const char *path, pid_t pid, uint32_
     struct subid_range range;
     const struct passwd *user = getpwuid(getuid());
     if (!subid_read(path, user ? user->pw_name : NULL, getuid(), &range) || range.count < SUBID_COUNT)
-        return problem_set(error, MEMORIES_UNSUPPORTED, "%s has no range of %d ids for this user", path, SUBID_COUNT);
+        return problem_set(error, MEMORIES_UNSUPPORTED,
+                           "%s has no range of %d ids for this user to use as subordinate ids", path, SUBID_COUNT);
     char numbers[3][16];
     snprintf(numbers[0], sizeof numbers[0], "%d", pid);
     snprintf(numbers[1], sizeof numbers[1], "%" PRIu32, own);
@@ -46,7 +47,8 @@ static int32_t map_ids(const char *program, const char *path, pid_t pid, uint32_
     if (number)
         return problem_set_errno(error, number, "can't run %s", program);
     if (wait_for(mapper))
-        return problem_set(error, MEMORIES_UNSUPPORTED, "%s could not map this user's ids", program);
+        return problem_set(error, MEMORIES_UNSUPPORTED, "%s could not map this user's ids into the user namespace",
+                           program);
     return MEMORIES_OK;
 }
 

@@ -411,7 +411,7 @@ static int32_t judge(const struct rollout *rollout)
     int32_t code = judge_service(rollout);
     int64_t watched_ms = rollout->former ? rollout->oldest_ms : rollout->youngest_ms;
     if (!code && !swarm->waiting && rollout->fresh && watched_ms < services_watch_ms(swarm))
-        swarm_wait(swarm, "monitoring the new task of service %s", rollout->name);
+        swarm_wait(swarm, "monitoring the new task of service %s for early failures", rollout->name);
     return code;
 }
 

@@ -166,7 +166,9 @@ const char *image_archive_problem(const struct swarm *swarm, json_object *servic
     const char *id = path ? find_id(swarm->call, service, path, &why) : NULL, *pinned = pinned_id(swarm->spec, service);
     if (!id)
         return why;
-    return pinned && strcmp(id, pinned) != 0 ? "the archive now contains a different build of the image" : NULL;
+    return pinned && strcmp(id, pinned) != 0
+               ? "the archive now contains a different build of the image than the one that was deployed"
+               : NULL;
 }
 
 int image_read_configuration(struct memories_call *call, json_object *request, json_object *service,

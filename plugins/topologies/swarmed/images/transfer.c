@@ -67,7 +67,8 @@ static int32_t archive_open(struct archive *archive, struct memories_call *call,
 {
     struct stat status;
     if (fstat(file, &status))
-        return plugin_fail_errno(call, errno, NULL, "run the command again", "can't read the archive of %s", image);
+        return plugin_fail_errno(call, errno, NULL, "run the command again", "can't read the archive of the image %s",
+                                 image);
     *archive = (struct archive){ file, (uint64_t)status.st_size, read_document(file, "manifest.json") };
 
     json_each(archive->images, entry) {
@@ -185,7 +186,7 @@ static int32_t judge_load(const struct batch *batch, size_t index, const char *i
     const struct excerpt *excerpt = batch->requests[index].user_data;
     if (excerpt->error)
         return plugin_fail_errno(swarm->call, excerpt->error, NULL, "run the command again",
-                                 "can't read the archive of %s", image);
+                                 "can't read the archive of the image %s", image);
 
     int32_t code = image_judge_load(swarm, batch->nodes[index], batch->responses[index], image);
     if (!code)

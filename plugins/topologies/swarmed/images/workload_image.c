@@ -133,7 +133,9 @@ static int32_t choose(struct survey *survey)
     return plugin_fail(
         swarm->call, MEMORIES_NOT_FOUND, "config.workload",
         plugin_format(swarm->call, "rebuild the image with: memories update %s --rebuild", swarm->deployment),
-        "neither %s, which builds the image %s, nor any other node has that image", survey->builder, survey->name);
+        "the image is missing: neither %s, which builds the image %s, nor any other node has that "
+        "image",
+        survey->builder, survey->name);
 }
 
 /* The choice is noted in this call's copy of the spec, so that all definitions of one call agree. */

@@ -131,10 +131,11 @@ static int32_t check_notes(const struct check *check, bool *named)
         return code;
     named[node - swarm->nodes] = true;
     code = lose_volume(check, node->name, SERVER_DATABASE);
-    const char *rescue = notes > 0 ? "save the notes with memories backup, and restore them afterwards"
-                                   : "the tasks of " SERVER_API
-                                     " still have copies: export the notes from those tasks now, and import the notes "
-                                     "afterwards";
+    const char *rescue =
+        notes > 0 ? "save the notes with memories backup before the node is removed, and restore them afterwards"
+                  : "the tasks of " SERVER_API
+                    " still have copies: export the notes from those tasks now, and import the notes "
+                    "afterwards";
     if (!code && json_set_string(json_at(check->losses, 0), "rescue", rescue))
         return plugin_no_memory(swarm->call);
     return code;

@@ -258,9 +258,9 @@ static int32_t check_receiver_port(struct spec *spec)
     if (!is_taken)
         return MEMORIES_OK;
 
-    return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
-                       "use another port for the service or for the Docker engine",
-                       "port %d is reserved: " BUILDER " receives the workload's files on it", SPEC_RECEIVER_PORT);
+    return plugin_fail(
+        spec->call, MEMORIES_INVALID, "config.workload", "use another port for the service or for the Docker engine",
+        "port %d is reserved: " BUILDER " receives the workload's files on that port", SPEC_RECEIVER_PORT);
 }
 
 int32_t builder_plan(const struct workload *workload)

@@ -112,12 +112,11 @@ static int32_t refuse_same_target(struct spec *spec, json_object *program, json_
     json_object *ports = json_get(entry, "ports"), *web = json_at(ports, 0);
     json_each_while(ports, port, json_get(entry, IMAGE_PORT))
         if (port != web && json_equal(json_get(port, "target"), json_get(web, "target")))
-            return plugin_fail(
-                spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                "set `port` to the port on which the service serves HTTP",
-                "service %s lists its port %s under `publish`, but has no `port` key, so that same port may "
-                "also be the HTTP port of the service's site",
-                program_name(program), json_object_get_string(json_get(port, "target")));
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
+                               "set `port` to the port on which the service serves HTTP",
+                               "service %s lists its port %s under `publish`, but has no `port` key, so it is unclear "
+                               "whether that port also serves the HTTP requests of the service's site",
+                               program_name(program), json_object_get_string(json_get(port, "target")));
     return MEMORIES_OK;
 }
 

@@ -31,16 +31,16 @@ static const struct refusal of_workload[] = {
     { "backup",
       "a swarm does not support commands that run before or after a backup; instead, it stops the "
       "services that have volumes during the backup",
-      "remove the key, or write a dump with a scheduled job" },
+      "remove the key `backup`, or write a dump of your data with a scheduled job" },
 };
 
 static const struct refusal of_program[] = {
     { "user", "the programs of a swarm run as their image's user, not under an account of the node",
-      "remove the key; to set the user, use `image_user`, which overrides the image's USER" },
-    { "start_delay_ms", "Docker starts a task immediately, and does not support a delay",
-      "remove the key, or add the delay to the program itself" },
+      "remove the key `user`; to set the user, use `image_user`, which overrides the image's USER" },
+    { "start_delay_ms", "Docker starts a task immediately, and does not support a delay before the start",
+      "remove the key `start_delay_ms`, or add the delay to the program itself" },
     { "depends_on", "Docker starts the services of a swarm in no particular order",
-      "remove the key, and make the program retry its connections" },
+      "remove the key `depends_on`, and make the program retry its connections" },
 };
 
 static int32_t refuse_any(struct spec *spec, json_object *holder, const struct refusal *refusals, size_t count)
@@ -81,7 +81,8 @@ int32_t refuse_workload_keys(struct spec *spec, json_object *asked)
                            "the programs run in containers, which can't use the packages of their node");
     if (json_count(json_get(asked, "keep")) && !is_recipe && !build_dockerfile(asked))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.keep",
-                           "list each path under `volumes` instead, as in volumes: [\"uploads:/app/uploads\"]",
+                           "list each path under `volumes` instead of under workload.keep, as in volumes: "
+                           "[\"uploads:/app/uploads\"]",
                            "a swarm supports workload.keep only for an image that is built during the deployment");
     return MEMORIES_OK;
 }
@@ -92,7 +93,7 @@ int32_t refuse_program_keys(const struct workload *workload, json_object *progra
     const char *name = program_name(program);
     if (name[strspn(name, DNS_LABEL_CHARACTERS)] || name[strlen(name) - 1] == '-')
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services",
-                           "use lower-case letters, digits and inner hyphens",
+                           "use only lower-case letters, digits and hyphens, with no hyphen at the start or the end",
                            "\"%s\" is not a valid DNS label, so it can't be the name of a swarm service", name);
     if (text_begins_with(name, "memories-"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",

@@ -44,7 +44,8 @@ static int32_t check_specifier(const struct expansion *expansion, const char *at
                            "store the whole value in a secret, and refer to that secret instead",
                            "on a swarm, an escaped percent sign (%%%%) can't come right before {secret: or %%{secret:");
     if (at[1] == 'p' && !expansion->workload->is_recipe)
-        return plugin_fail(call, MEMORIES_INVALID, expansion->where, "use the file's path inside the image instead",
+        return plugin_fail(call, MEMORIES_INVALID, expansion->where,
+                           "instead of the placeholder, use the file's path inside the image",
                            "the placeholder %%p stands for the node's copy of workload.directory, which the containers "
                            "of a swarm can't access");
     if (at[1] == 'n')

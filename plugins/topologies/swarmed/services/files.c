@@ -36,11 +36,13 @@ static const struct kind {
 int32_t files_check_size(struct memories_call *call, const char *where, const char *path, uint64_t bytes)
 {
     if (!bytes)
-        return plugin_fail(call, MEMORIES_INVALID, where, "add at least a newline to the file",
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "the file must not be empty: add at least a newline to the file",
                            "%s is empty, and Docker does not accept empty files", path);
     if (bytes > FILE_BYTES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, where, "put the file into the image",
-                           "%s has %llu bytes, but Docker accepts at most %d", path, (unsigned long long)bytes,
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "put the file into the service's image, instead of listing the file in the configuration",
+                           "the file %s has %llu bytes, but Docker accepts at most %d", path, (unsigned long long)bytes,
                            FILE_BYTES_MAX);
     return MEMORIES_OK;
 }

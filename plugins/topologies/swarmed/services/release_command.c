@@ -163,8 +163,8 @@ static int32_t report_failure(struct swarm *swarm, const struct release_job *job
                "config.workload.release_timeout_s";
     if (job->outcome == RELEASE_UNKNOWN)
         hint = swarm_format(swarm,
-                            "check in the database how far the command got; replace a lost node with `memories heal "
-                            "%s`; the next `update` to this version runs the command again",
+                            "check in the database how far the release command got; replace a lost node with `memories "
+                            "heal %s`; the next `update` to this version runs the command again",
                             swarm->deployment);
     return plugin_fail(swarm->call, MEMORIES_FAILED, RELEASE_SERVICE, hint, "the release command %s", job->problem);
 }

@@ -127,7 +127,7 @@ int32_t release_history_read(struct swarm *swarm, json_object **history)
     if (json_get_array(*history, "runs"))
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL,
-                       "remove that label from the swarm; the release command will then run again",
+                       "remove the damaged label from the swarm; the release command will then run again",
                        "the swarm's label " LABEL_RELEASED " is not a list of the release command's runs");
 }
 

@@ -127,7 +127,8 @@ static int32_t read_request(struct restore *restore, const char *text, const cha
     restore->deployment = json_get_string(restore->request, "deployment");
     restore->tells = json_get_bool(restore->request, "check", false);
     if (!file || !restore->deployment)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the restore request has no file or no deployment");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                           "the restore request specifies no file or no deployment");
     if (!contents_open(&restore->contents))
         return plugin_no_memory(call);
     return FIRST_FAILURE(contents_read(&restore->contents, call, file, json_get_int(restore->request, "offset", 0)),
