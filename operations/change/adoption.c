@@ -112,8 +112,8 @@ json_object *adoption_begin(struct session *session, json_object *disks, memorie
         json_object *outputs = json_get_object(json_get(answer, "disks"), node);
         if (!outputs || !choices) {
             error_set(error, MEMORIES_INTERNAL,
-                      "provider %s: `prepare` returned no disk for %s, or no choices; the plugin is "
-                      "defective, because this callback must return the fields `disks` and `choices`",
+                      "provider %s: `prepare` returned no disk for %s, or no `choices`; the plugin is defective, "
+                      "because this callback must return the fields `disks` and `choices`",
                       session->provider->name, node);
             return NULL;
         }

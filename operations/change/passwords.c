@@ -78,7 +78,8 @@ static int hold_up(struct session *used, const char *user, const char *why, bool
         return MEMORIES_TIMEOUT;
 
     if (cuts_off && !atomic_load(&used->context->cancel)) {
-        session_printf(used, MEMORIES_EVENT_WARNING, "rotate", "%s can't connect until it is updated: %s", user, why);
+        session_printf(used, MEMORIES_EVENT_WARNING, "rotate",
+                       "the client deployment %s can't connect until it is updated: %s", user, why);
         return 0;
     }
     error_set(error, MEMORIES_CONFLICT, "%s has not received its new password, so its previous password still works",

@@ -111,7 +111,7 @@ static int refuse_left(const struct session *session, const char *node, bool is_
 {
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s %s", node, session->id,
               is_disk ? "has no machine, and its data disk" : "is not recorded as a node, and its machine",
-              is_given_up ? "has yet to be deleted" : "would be deleted without being inspected");
+              is_given_up ? "has yet to be deleted" : "would be deleted without being inspected for data");
     error_hint(error, "first finish the interrupted operation: memories resume %s%s", session->id,
                is_given_up ? "" : "; or add --allow-data-loss");
     return MEMORIES_CONFLICT;

@@ -72,7 +72,7 @@ static int add_schema(const char *who, json_object *combined, json_object *schem
 json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,
                                    memories_error **error)
 {
-    AUTO_JSON json_object *combined = json_parse(schema_config, "the schema of configurations", error);
+    AUTO_JSON json_object *combined = json_parse(schema_config, "the schema of configuration files", error);
     if (!combined)
         return NULL;
     if (json_set_new(combined, "required", json_object_new_array()))
@@ -101,11 +101,11 @@ static json_object *file_properties(const char *topology, const char *provider, 
 {
     json_object *name = json_parse("{\"description\": \"The deployment's name, to be used instead of its id\","
                                    " \"type\": \"string\", \"pattern\": \"^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$\"}",
-                                   "the schema of names", NULL);
+                                   "the schema of the key `name`", NULL);
     json_object *environments =
         json_parse("{\"description\": \"By name, what --env changes: provider, name and parts of config\","
                    " \"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]}}",
-                   "the schema of environments", NULL);
+                   "the schema of the key `environments`", NULL);
     return json_build(JSON_NEW("topology", fixed("How the nodes work together", topology)),
                       JSON_NEW("provider", fixed("Where the nodes run", provider)), JSON_NEW("name", name),
                       JSON_NEW("config", json_ref(config)), JSON_NEW("environments", environments));

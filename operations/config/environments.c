@@ -64,7 +64,7 @@ int memories_config_set_environment(memories_config *config, const char *name, m
         return MEMORIES_INVALID;
     bool is_listed = json_object_object_get_ex(config->environments, name, &overlay);
     if (!is_listed && (config->assignments || !text_equals(name, environment_of(config->config)))) {
-        error_set(error, MEMORIES_INVALID, "there is no environment \"%s\" to choose", name);
+        error_set(error, MEMORIES_INVALID, "there is no environment \"%s\" to choose in this configuration", name);
         return advise_choice(config, error);
     }
     int failed = is_listed ? apply(config, name, overlay, error) : 0;
@@ -82,7 +82,7 @@ int environment_require_same(const memories_config *config, json_object *other, 
     error_set(error, MEMORIES_INVALID, "%s belongs to the environment %s, but this configuration belongs to %s", owner,
               needed, given);
     config_name_file(config, error);
-    error_hint(error, "if you mean the deployment of that environment, use --env %s; %s", needed, way_out);
+    error_hint(error, "if you mean the deployment of the other environment, use --env %s; %s", needed, way_out);
     return MEMORIES_INVALID;
 }
 

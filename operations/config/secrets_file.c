@@ -74,7 +74,8 @@ static void judge_double_quoted(struct reader *reader, const char *text)
 {
     for (const char *at = text; (at = strchr(at, '\\')) && at[1]; at += 2) {
         if (strchr("abfv0'$", at[1]))
-            refuse_entry(reader, "contains a backslash escape that dotenv programs read differently", QUOTE_IT);
+            refuse_entry(reader, "contains a backslash escape that different dotenv programs interpret differently",
+                         QUOTE_IT);
         if (strchr("t\\\"", at[1]))
             warn_of_entry(reader, "contains \\t, \\\\ or \\\", which is read as one character; Node's dotenv keeps "
                                   "the backslash");
@@ -99,7 +100,7 @@ static void judge_unquoted(struct reader *reader, const char *text)
         refuse_entry(reader, "begins with a typographic quotation mark, or begins or ends with a no-break space",
                      "remove that character; if it belongs to the value, put the value in single quotes");
     if (strstr(text, "\\$"))
-        refuse_entry(reader, "contains \\$, which dotenv programs read differently", QUOTE_IT);
+        refuse_entry(reader, "contains \\$, which different dotenv programs interpret differently", QUOTE_IT);
     if (strchr(text, '#'))
         warn_of_entry(reader,
                       "contains #, which is kept in the value, although Node's dotenv begins a comment there. To "
@@ -119,7 +120,7 @@ static void judge_dollars(struct reader *reader, const char *text)
     for (const char *at = text; (at = strchr(at, '$')); at++)
         if (at[1] == '(')
             refuse_entry(reader, "contains $(, but commands in the file are not run",
-                         "replace the command in the file with the command's output; or, " QUOTE_IT);
+                         "replace the $(...) command in the file with the command's output; or, " QUOTE_IT);
         else if (at[1] == '{' && !is_common_notation(at + 2))
             refuse_entry(reader, UNKNOWN_NOTATION, QUOTE_IT);
         else if (isalpha((unsigned char)at[1]) || at[1] == '_' || at[1] == '$')
@@ -183,7 +184,7 @@ static const char *look_up(void *context, const char *name)
 static void refuse_missing(void *context, const char *name, bool is_required, struct buffer *result)
 {
     refuse_entry(context, "refers to a variable that is set neither on an earlier line nor in the environment",
-                 "set the variable; or, " QUOTE_IT);
+                 "set the variable that the value refers to; or, " QUOTE_IT);
 }
 
 static void refuse_notation(void *context, const char *name, enum notation_flaw flaw, struct buffer *result)

@@ -318,7 +318,8 @@ static int drop_addresses(struct session *session, json_object *choices, memorie
     if (!remaining)
         return error_no_memory(error);
 
-    session_say(session, MEMORIES_EVENT_PHASE, "admit", "removing expired addresses from the firewall");
+    session_say(session, MEMORIES_EVENT_PHASE, "admit",
+                "removing expired addresses from the firewall's list of allowed IP addresses");
     return change_firewall(session, record_spec(session->record), remaining, true, error);
 }
 

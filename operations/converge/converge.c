@@ -168,8 +168,8 @@ static int converge(struct session *session, const struct goal *goal, json_objec
     const struct session_steps steps = {
         .slot_name = "converge",
         .request = request,
-        .doing =
-            goal->releases_data ? "waiting until no program uses the data" : "waiting until the deployment is healthy",
+        .doing = goal->releases_data ? "waiting until no program uses the data on the nodes"
+                                     : "waiting until the deployment is healthy",
         .too_late = "did not become healthy",
         .extra_ms = watch_ms_of(session->record),
         .judges_version = !goal->releases_data,

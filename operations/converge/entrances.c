@@ -59,8 +59,8 @@ static int put_sites(struct session *session, json_object *sites, json_object *f
         warn_of_records(session, "remove", former, records);
     } else if (json_count(json_get(json_get(record_config(session->record), "network"), "trusted_proxies"))) {
         session_say(session, MEMORIES_EVENT_PHASE, "balance",
-                    "if the site is behind a CDN, enter the address from the suggested DNS record as the CDN's "
-                    "origin, and leave the domain's DNS record pointing at the CDN");
+                    "if the site is behind a CDN, enter the address from the DNS record that memories suggests "
+                    "as the CDN's origin, and leave the domain's DNS record pointing at the CDN");
     }
     return json_add_missing(urls, json_get_array(result, "endpoints")) ||
            json_set_new(result, "endpoints", STEAL(urls)) || json_set_new(result, "dns_records", STEAL(records));

@@ -83,7 +83,7 @@ static int grow_once(struct session *session, json_object *resources, const char
                                           .resources = resources,
                                           .words = words,
                                           .trust = EXEC_NEW_MACHINE,
-                                          .doing = "enlarge its file systems",
+                                          .doing = "enlarge the file systems on its disks",
                                           .output = &output,
                                           .timeout_ms = GROWING_MS };
     int failed = node_command_run(session, &command, error);

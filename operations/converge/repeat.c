@@ -63,7 +63,7 @@ static int timed_out(struct session *session, const struct session_steps *steps,
      * deployment that is removed. */
     AUTO_FREE char *left_out = admission_reason(&session->admission);
     bool has_users = !left_out && may_need_root(session, steps);
-    error_cause(error, "%s%s%s%s", message ? message : "the topology gave no reason", left_out ? "; " : "",
+    error_cause(error, "%s%s%s%s", message ? message : "the topology plugin gave no reason", left_out ? "; " : "",
                 left_out ? left_out : "",
                 has_users ? " (the programs do not run as root: set user: root for a program that requires root)" : "");
     AUTO_FREE char *logs = consoles_log_commands(session);

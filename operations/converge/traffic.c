@@ -220,7 +220,9 @@ static int await_drained(json_object **answer, void *user_data, memories_error *
         are_done &= is_done;
     }
     are_done |= waited_ms(wait) > drain_ms(wait->session) + LINGER_MS;
-    return answer_with(answer, are_done ? NULL : "waiting until requests stop arriving", POLL_MS, error);
+    return answer_with(answer,
+                       are_done ? NULL : "waiting until requests stop arriving at the gateways that are being drained",
+                       POLL_MS, error);
 }
 
 /* The names of those of `nodes` whose gateways answer. New reference. */

@@ -165,7 +165,7 @@ json_object *units_watch_look(struct units_watch *watch, struct session *session
     if (!failed || !is_needed || *pending)
         return STEAL(programs);
     if (failed == MEMORIES_CANCELLED || may_pass(watch, session, problem) || has_unseen_machine(session)) {
-        *pending = text_format("waiting to check the programs: %s", memories_error_message(problem));
+        *pending = text_format("waiting to check the programs on the nodes: %s", memories_error_message(problem));
         return *pending ? STEAL(programs) : NULL;
     }
     watch->is_blind = true;

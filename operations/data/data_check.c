@@ -239,8 +239,8 @@ static char *describe_emptied(const char *id, json_object *set)
                            paths, id, id);
     if (marker_lacks_kept(set))
         return text_format("the files listed under `workload.keep` are gone from %%d/" MARKER_KEPT
-                           "; restore them with `memories restore %s FILE`, or accept the loss by "
-                           "recreating the kept paths there",
+                           "; restore them with `memories restore %s FILE`, or accept the loss by recreating the kept "
+                           "paths (`workload.keep`) in that directory",
                            id);
     return text_format("all files in the data directory are gone, except hidden files; restore them with `memories "
                        "restore %s FILE`, or accept the loss with `memories exec %s -- touch empty`",

@@ -30,7 +30,7 @@ char *data_script_run(struct session *session, json_object *resources, const cha
                                           .resources = resources,
                                           .words = (const char *const[]){ "sh", "-c", text, "sh", directory, NULL },
                                           .is_here = is_here,
-                                          .doing = "read its data directory",
+                                          .doing = "read the node's data directory",
                                           .output = &output,
                                           .timeout_ms = timeout_ms };
     return node_command_run(session, &command, NULL) ? NULL : strdup(buffer_text(&output));

@@ -138,7 +138,8 @@ static void warn(struct session *session, json_object *items, json_object *nodes
     }
 
     if (count > ITEMS_NAMED)
-        session_printf(session, MEMORIES_EVENT_PHASE, "change", "this change also affects %zu more sets of data",
+        session_printf(session, MEMORIES_EVENT_PHASE, "change",
+                       "this change also affects %zu more sets of data, which are not listed here",
                        count - ITEMS_NAMED);
 }
 

@@ -134,7 +134,7 @@ static struct lineage find_there(struct session *session, json_object *resources
         .node = node,
         .resources = resources,
         .words = (const char *const[]){ "sh", "-c", script, "sh", offered.text, NULL },
-        .doing = "report which data it has",
+        .doing = "report which copy of the deployment's data is on its disk",
         .output = &output,
         .timeout_ms = LOGIN_MS,
     };

@@ -89,7 +89,7 @@ static void add_restore(struct buffer *text, const char *id, json_object *set, b
     json_object *backup = json_get_object(set, "backup");
     int64_t revision = json_get_int(set, "revision", -1), saved = json_get_int(backup, "revision", revision);
     if (backup)
-        buffer_printf(text, "the backup from %s has the data", json_get_string(backup, "at"));
+        buffer_printf(text, "the backup from %s has the data that was lost", json_get_string(backup, "at"));
     else
         buffer_add(text, "no backup of the data is recorded; if you have a backup");
     if (saved < revision)
@@ -113,7 +113,7 @@ static void add_loss(struct buffer *text, const char *id, const char *name, json
         buffer_printf(text, "; the best copy is on %s", json_get_string(best, "node"));
         if (left >= 0 && left < revision)
             buffer_printf(text, ", at revision %" PRId64 " of %" PRId64, left, revision);
-        buffer_printf(text, ": save it with `memories backup %s FILE`%s, and restore it with ", id,
+        buffer_printf(text, ": save that copy with `memories backup %s FILE`%s, and restore it with ", id,
                       json_get(best, "backup_only") ? " before anything restarts" : "");
         add_commands(text, id, set, NULL);
         return;

@@ -46,7 +46,8 @@ int lock_test(struct place *place, struct place_limits limits, memories_error **
               "%s no longer honours conditional writes (\"create if absent\"), so memories makes no "
               "changes there",
               place_address(place));
-    error_cause(error, "it has replaced " LAYOUT_LOCK_TEST ", and would let two commands overwrite each other's work");
+    error_cause(error, "it has replaced " LAYOUT_LOCK_TEST
+                       ", so two memories commands could overwrite each other's changes there");
     error_hint(error, "some storage services lose conditional writes when versioning is enabled; copy all objects "
                       "to a bucket that supports such writes, and use its address (see "
                       "docs/operating/team/places.md)");

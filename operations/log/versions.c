@@ -265,8 +265,9 @@ static int require_all_logs(struct team *team, const struct catalog *catalog, st
         code = error_set(error, MEMORIES_CONFLICT,
                          "the shared state at %s has a deployment that is unknown to this computer: %.*s",
                          place_address(team->place), (int)(strrchr(name, '/') - name), name);
-        error_hint(error, "run the same command on the machine that last used the state; to abandon all such "
-                          "deployments and delete their records, add --allow-data-loss");
+        error_hint(error, "run the same command on the machine that last used the shared state; to abandon all "
+                          "deployments that this computer does not know, and delete their records, add "
+                          "--allow-data-loss");
     }
     return code;
 }

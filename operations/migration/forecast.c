@@ -60,8 +60,8 @@ static int check_users(struct session *source, memories_error **error)
         if (json_has_string(json_get(uses_get(record_spec(user), "used"), "names"), source->id))
             return error_with_hint(
                 error, MEMORIES_CONFLICT,
-                "in the configuration of the deployment that uses this one, replace the id under the key "
-                "`uses` with the deployment's name, and apply that with `memories update`",
+                "in the configuration of the deployment that uses this one, replace this deployment's id "
+                "under the key `uses` with the deployment's name, and apply the change with `memories update`",
                 "%s refers to %s by its id, but the new deployment gets a different id", uses_name_of(user),
                 source->id);
     return users ? 0 : error_no_memory(error);
@@ -158,10 +158,11 @@ static int check_target(const struct session *source, const struct session *targ
         transfer_side_of_spec(source->topology->name, record_config(source->record), record_spec(source->record));
     const struct transfer_side to = transfer_side_of_spec(target->topology->name, design->config, design->spec);
     if (transfer_content_of(from, to) == TRANSFER_NOTHING)
-        return error_with_hint(error, MEMORIES_INVALID,
-                               "give the new configuration the same `server` or `workload` that the old deployment "
-                               "runs",
-                               "the data of %s can't be transferred to this configuration", source->id);
+        return error_with_hint(
+            error, MEMORIES_INVALID,
+            "give the new configuration the same `server` or `workload` section that the old deployment "
+            "has",
+            "the data of %s can't be transferred to this configuration", source->id);
 
     if (transfer_note_changes(from, to, true, design->notes))
         return error_no_memory(error);

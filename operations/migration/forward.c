@@ -263,8 +263,9 @@ static void say_pause(const struct migration *migration, const char *status)
                        pause_s);
     else
         session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
-                       "%s has taken over after %.1f s, but is %s; for details, run: memories status %s", name, pause_s,
-                       status, name);
+                       "the new deployment %s has taken over after %.1f s, but is %s; for details, run: memories "
+                       "status %s",
+                       name, pause_s, status, name);
 }
 
 int forward_finish(struct migration *migration, memories_error **error)

@@ -301,10 +301,11 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
     if (phase > MIGRATION_DONE)
         return 0;
     if (migration->target && store_is_shared(migration->target->store))
-        return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                               "first move the deployment out of the shared state with `memories state pull`",
-                               "%s is now in the shared state, so its name can't be returned to the old deployment",
-                               migration->target->id);
+        return error_with_hint(
+            error, MEMORIES_UNSUPPORTED, "first move the deployment out of the shared state with `memories state pull`",
+            "%s is now in the shared state, so the migration can't be undone: its name can't be returned "
+            "to the old deployment",
+            migration->target->id);
 
     bool loses_writes = forward_may_have_writes(migration);
     if (loses_writes && !(flags & MEMORIES_ALLOW_DATA_LOSS))

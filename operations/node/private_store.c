@@ -51,7 +51,7 @@ static int run(struct session *session, json_object *node, const char *const *wo
         .words = words,
         .trust = login_is_new_machine(session, node) ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE,
         .is_optional = true,
-        .doing = "use its configuration directory",
+        .doing = "access the node's configuration directory",
         .output = output,
         .timeout_ms = limit_ms(session),
     };

@@ -169,7 +169,8 @@ static int read_node(struct reading *reading, const char *node, memories_error *
     reading->is_stopped = parser.is_stopped;
     if (!failed && reading->wanted->timestamps && !json_first_entry(sizes))
         return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                               "update the deployment, or omit the options that require timestamps",
+                               "update the deployment, so that its nodes record timestamps, or omit the options that "
+                               "require timestamps",
                                "%s does not record when its log lines are written", node);
     if (json_set_string(reading->shown, node, parser.shown) ||
         (!failed && json_set(reading->sizes, node, json_ref(sizes))))

@@ -229,7 +229,8 @@ static void warn_of_withheld(const struct selection *selection)
     static const char note[] =
         "these files are not shipped, because they may contain secrets: %s; if a program needs one "
         "of these files, add a line such as !/.env to %s/" IGNORE_FILE
-        " (to keep the file excluded and hide this note, add the line without the !)%s";
+        " (to keep the file excluded and hide this note, add the same line without its leading "
+        "\"!\")%s";
     const char *rule = selection->withholds_settings ? "; the setting `defaults: \"1.0\"` excludes fewer files" : "";
     json_object *files = selection->withheld;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;

@@ -340,7 +340,7 @@ int secrets_make_shipper(struct secrets *secrets, struct shipper *shipper, memor
     KEEP_OPENSSL_ERRORS;
     AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
     if (!ca.key || !ca.certificate)
-        return no_authority(secrets, "the client that ships files", error);
+        return no_authority(secrets, "the client that uploads files to the nodes", error);
     return shipper_make(shipper, ca.key, ca.certificate) ? 0
                                                          : openssl_error("create the certificate", "shipper", error);
 }

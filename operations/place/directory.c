@@ -297,9 +297,9 @@ static int find_root(const struct place *place, mode_t *mode, memories_error **e
         return error_no_memory(error);
     if (!was_seen && !stat(parent, &info))
         return 0;
-    int code = was_seen ? error_set(error, MEMORIES_TRANSIENT, "the directory no longer exists")
+    int code = was_seen ? error_set(error, MEMORIES_TRANSIENT, "the storage directory no longer exists")
                         : error_set(error, MEMORIES_FAILED, "there is no directory %s", parent);
-    error_hint(error, "check that its disk is mounted%s", was_seen ? "" : ", or create it");
+    error_hint(error, "check that the directory's disk is mounted%s", was_seen ? "" : ", or create it");
     return code;
 }
 

@@ -100,7 +100,8 @@ static int ask(const struct exchange *exchange, struct place_request *const *req
     if (failed)
         return failed;
     if (json_count(json_get(answer, "results")) != count)
-        return defect(exchange, requests[0], "without exactly one entry in \"results\" for each operation", error);
+        return defect(exchange, requests[0],
+                      "without exactly one entry in the field \"results\" for each operation of the request", error);
     *results = json_ref(json_get(answer, "results"));
     return 0;
 }
@@ -120,7 +121,8 @@ static int read_outcome(const struct exchange *exchange, const struct place_requ
     else if (text_equals(word, "absent") && (request->verb == PLACE_GET || request->verb == PLACE_DOWNLOAD))
         *outcome = PLACE_ABSENT;
     else
-        return defect(exchange, request, "without an \"outcome\" that is valid for that operation", error);
+        return defect(exchange, request,
+                      "without a value in the field \"outcome\" that is valid for the requested operation", error);
     return 0;
 }
 
@@ -148,7 +150,7 @@ static int take_page(const struct exchange *exchange, struct place_request *list
     if (!objects || now_ms <= 0)
         return defect(exchange, listing, "without \"objects\" and \"now_ms\"", error);
     if (json_count(objects) > page_limit(exchange, listing))
-        return defect(exchange, listing, "with more objects than the request's \"limit\" allows", error);
+        return defect(exchange, listing, "with more objects than the request's field \"limit\" allows", error);
     if (!listing->now_ms) /* a later time would make the first page's objects look older than they were */
         listing->now_ms = now_ms;
     int failed = 0;
@@ -181,7 +183,8 @@ static int take_pages(const struct exchange *exchange, struct place_request *lis
             (failed = read_outcome(exchange, listing, json_at(results, 0), &outcome, error)))
             return failed;
         if (pages == PAGES_MAX || json_says(json_at(results, 0), "cursor", cursor))
-            return defect(exchange, listing, "with result pages that never end", error);
+            return defect(exchange, listing, "with result pages that never end (each page refers to a further page)",
+                          error);
         json_replace(&page, json_ref(json_at(results, 0)));
     }
 }

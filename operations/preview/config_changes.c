@@ -122,8 +122,9 @@ static int warn_of_reused_role(const struct session *session, json_object *confi
         return 0;
 
     AUTO_FREE char *text =
-        text_format("the services previously used the archive's identity (through the key %s), and their tokens "
-                    "can delete the archive for several more hours; give the archive a separate identity",
+        text_format("the services previously used the archive's identity (through the key %s), so their cloud "
+                    "access tokens can delete the archive for several more hours; give the archive a separate "
+                    "identity",
                     key);
     return notes_warn(notes, ARCHIVE_ROLE_WHERE, text);
 }

@@ -60,7 +60,7 @@ static int settle_arguments(json_object *order, const struct schema *schema, uin
 {
     json_object *arguments = json_get(order, "arguments");
     if (!json_object_is_type(arguments, json_type_object))
-        return error_set(error, MEMORIES_INVALID, "the arguments are not a JSON object");
+        return error_set(error, MEMORIES_INVALID, "the arguments are not a JSON object, which an action requires");
     json_each_member(arguments, key, value) {
         int failed = flags & MEMORIES_ACTION_FROM_TEXT ? type_text(schema, arguments, key, error) : 0;
         if (failed)

@@ -220,7 +220,7 @@ static int report_sites(struct session *session, json_object *resources, json_ob
 static int report_awaited(const struct session *session, json_object *address_checks, json_object *status)
 {
     json_object *converged = session->command.converged;
-    const char *reason = json_get_string_or(converged, "degraded_reason", "the topology gave no reason");
+    const char *reason = json_get_string_or(converged, "degraded_reason", "the topology plugin gave no reason");
     if (json_get_bool(converged, "degraded", false))
         return verdict_report(status, PART_SERVICE, CONDITION_DEGRADED, reason);
 

@@ -117,7 +117,7 @@ void deletion_offer_way_out(const char *id, memories_error **error)
 {
     memories_error *more = NULL;
     error_set(&more, memories_error_code(*error), "%s can't be deleted without working plugins and credentials", id);
-    error_hint(&more, "remove the cause, or " FORGET_HINT, id);
+    error_hint(&more, "fix the cause of the error, or " FORGET_HINT, id);
     error_chain(error, more);
 }
 
@@ -133,7 +133,7 @@ void deletion_name_left(struct session *session, memories_error **error)
         return;
     memories_error *more = NULL;
     error_set(&more, memories_error_code(*error), "%s was only partly deleted; remaining: %s", session->id, left);
-    error_hint(&more, "%sfinish with: memories delete %s; or " FORGET_HINT, is_late ? "" : "remove the cause, then ",
-               session->id, session->id);
+    error_hint(&more, "%sfinish with: memories delete %s; or " FORGET_HINT,
+               is_late ? "" : "fix the cause of the error, then ", session->id, session->id);
     error_chain(error, more);
 }

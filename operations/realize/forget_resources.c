@@ -28,7 +28,7 @@ int forget_begin_change(memories_context *context, uint32_t flags, memories_erro
         return failed;
     return error_with_hint(error, MEMORIES_INVALID,
                            "use MEMORIES_FORGET only in calls that a person has requested; a call that has a `purpose` "
-                           "set counts as automated",
+                           "set on its context counts as automated",
                            "MEMORIES_FORGET is not allowed in automated calls");
 }
 
@@ -71,7 +71,7 @@ static json_object *reason_of(json_object *line)
 {
     const char *key = json_get_string(line, "key"), *text = json_get_string(line, "error");
     if (!text)
-        return json_object_new_string("its deletion did not finish");
+        return json_object_new_string("the resource's deletion did not finish");
     if (!strncmp(text, key, strlen(key)) && !strncmp(text + strlen(key), ": ", 2))
         text += strlen(key) + 2;
     return json_object_new_string_len(text, (int)strcspn(text, "\n"));

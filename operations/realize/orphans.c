@@ -319,7 +319,7 @@ static int still_in_doubt(struct session *session, const char *keys, memories_er
 {
     error_set(error, MEMORIES_TIMEOUT, "after %lld s it is still unknown whether %s was created",
               (long long)(session->options.timeout_ms / 1000), keys ? keys : "something");
-    error_deployment_hint(error, "continue with: memories delete %s", session->id);
+    error_deployment_hint(error, "continue the deletion with: memories delete %s", session->id);
     return MEMORIES_TIMEOUT;
 }
 
@@ -444,7 +444,7 @@ static int retire(struct session *session, json_object *node, const char *addres
     if (failed || answer.error)
         return failed ? failed : error_move(error, STEAL(answer.error));
     session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "the abandoned machine %s at %s is %s", key, address,
-                   deletes ? "deleted with its data" : "stopped, and keeps its data");
+                   deletes ? "now deleted with its data" : "stopped, and keeps its data");
     return 0;
 }
 
@@ -468,7 +468,8 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
     if (count || !deletes)
         return failed;
     return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "to abandon a current node, specify its name: memories heal ID --node NODE --forget",
+                           "to abandon a node that is still part of the deployment, specify its name: memories heal ID "
+                           "--node NODE --forget",
                            "no abandoned node of %s was found on any reachable machine", session->id);
 }
 

@@ -102,7 +102,9 @@ static int build_on(struct session *session, json_object *names, memories_error 
     if (problem->is_unhealthy || !session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
 
-    session_printf(session, MEMORIES_EVENT_PROGRESS, "ship", "the build will run after the restart: %s",
+    session_printf(session, MEMORIES_EVENT_PROGRESS, "ship",
+                   "the application's build could not run in advance, so the build will run after the restart: "
+                   "%s",
                    memories_error_message(problem));
     return 0;
 }

@@ -109,9 +109,10 @@ int switch_off_all(struct session *session, memories_error **error)
     }
     const char *where = memories_error_where(problem);
     AUTO_FREE char *reason = error_reason(problem);
-    AUTO_FREE char *text = reason ? text_format("all nodes are stopped, but other work is unfinished: %s%s%s",
-                                                where ? where : "", where ? ": " : "", reason)
-                                  : NULL;
+    AUTO_FREE char *text =
+        reason ? text_format("all nodes are stopped, but another step of the stop operation is unfinished: %s%s%s",
+                             where ? where : "", where ? ": " : "", reason)
+               : NULL;
     session_say(session, MEMORIES_EVENT_WARNING, NULL, text ? text : memories_error_message(problem));
     return 0;
 }

@@ -67,7 +67,7 @@ static int check_members(struct session *session, json_object *resources, json_o
             continue;
         const char *why = json_get_string(member, "message");
         error_set(error, MEMORIES_FAILED, "%s was healthy before this update, but is no longer healthy", name);
-        error_cause(error, "%s", why ? why : "the topology gave no reason");
+        error_cause(error, "%s", why ? why : "the topology plugin gave no reason");
         error_hint(error, "check whether the firewall rules allow access from this machine and from the other nodes");
         error_from_converge(error, true);
         return MEMORIES_FAILED;

@@ -103,7 +103,7 @@ static int choose_text(memories_config *config, const char *text, const char *so
     error_set(error, MEMORIES_INVALID,
               "memories " PACKAGE_VERSION " does not support the value \"%s\" of the key `defaults`", text);
     error_where(error, "%s", source);
-    error_hint(error, "choose a value from 1.0 to " DEFAULTS_NEWEST " with the key `defaults`, or upgrade memories");
+    error_hint(error, "choose a value from 1.0 to " DEFAULTS_NEWEST " for the key `defaults`, or upgrade memories");
     return MEMORIES_INVALID;
 }
 

@@ -73,8 +73,8 @@ static char *path_of(struct environment *environment, const char *reference, mem
     if (!environment->files) {
         error_set(error, MEMORIES_NOT_FOUND, "this machine has no client certificate for connecting to %s",
                   environment->session->id);
-        error_hint(error, "on the machine that created the deployment, find its files under secrets/ in the state "
-                          "directory, and copy them to the same place on this machine");
+        error_hint(error, "on the machine that created the deployment, find the deployment's files under secrets/ in "
+                          "the state directory, and copy them to the same place on this machine");
         return NULL;
     }
     if (!strcmp(reference, "secret:client/docker"))
@@ -109,7 +109,8 @@ static int add_for_user(struct environment *environment, struct buffer *text, co
             error, MEMORIES_INVALID,
             "to share the administrative key anyway, take the files that `memories env` lists, and pass "
             "them to the other deployment as secrets",
-            "can't use %s from another deployment: the clients there would need its administrative key",
+            "can't use %s from another deployment: that deployment's programs would need the "
+            "administrative key to connect",
             environment->session->id);
     const char *token = secrets_get(environment->session->secrets, reference, NULL, error);
     if (!token)

@@ -193,6 +193,7 @@ json_object *login_for_forwarder(struct session *session, json_object *node, mem
 
     if (json_count(json_get(answer, "command")))
         return json_ref(json_get(answer, "command"));
-    error_set(error, MEMORIES_UNSUPPORTED, "the provider has no tunnel to %s", json_get_string(node, "name"));
+    error_set(error, MEMORIES_UNSUPPORTED, "the provider has no tunnel through which to connect to the node %s",
+              json_get_string(node, "name"));
     return NULL;
 }

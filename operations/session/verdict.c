@@ -87,7 +87,7 @@ int verdict_note(json_object *status, const char *part, const char *state, const
 
 int verdict_adopt(json_object *status, json_object *condition)
 {
-    const char *message = json_get_string_or(condition, "message", "the topology gave no reason");
+    const char *message = json_get_string_or(condition, "message", "the topology plugin gave no reason");
     if (json_says(condition, "state", CONDITION_WARNING) && verdict_warn(status, message))
         return MEMORIES_NO_MEMORY;
     if (condition_is_healthy(condition))

@@ -247,8 +247,10 @@ static int read_archive(memories_context *context, const struct log_file *file, 
 {
     AUTO_BACKUP_FILE struct backup_file archive = { .fd = -1 };
     AUTO_MANIFEST struct manifest manifest = { 0 };
-    int failed = FIRST_FAILURE(backup_file_open(&archive, file->path, "a bundle of the shared state", error),
-                               backup_bundles_read(&archive, file->name, intake, &context->cancel, &manifest, error));
+    int failed =
+        FIRST_FAILURE(backup_file_open(&archive, file->path,
+                                       "a bundle of the shared state (a stored copy of application files)", error),
+                      backup_bundles_read(&archive, file->name, intake, &context->cancel, &manifest, error));
     return failed == MEMORIES_NOT_FOUND
                ? error_set(error, MEMORIES_FAILED,
                            "the shared state contains a different bundle of application files instead of "

@@ -192,7 +192,7 @@ int cache_keep_rows(const struct state *state, const struct log *log, struct sto
     AUTO_FREE char *former = make_former(state, error);
     if (!former || write_rows(former, log, store, position, true, error))
         return MEMORIES_FAILED;
-    state_warn(state, log->id, "the records that the shared state at %s held for %s are saved in %s",
+    state_warn(state, log->id, "the records that the shared state at %s held for the deployment %s are saved in %s",
                place_address(state->place), log->id, former);
     return 0;
 }

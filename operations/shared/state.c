@@ -110,7 +110,7 @@ static int read_lease_length(int64_t *lease_ms, memories_error **error)
     error_set(error, MEMORIES_INVALID, "\"%s\" is not a number of seconds from %d to %d", text, LEASE_S_MIN,
               LEASE_S_MAX);
     error_where(error, LEASE_VARIABLE);
-    error_hint(error, "unset the variable to use the default lease of %d s", LEASE_S);
+    error_hint(error, "unset the variable to use the default lease of %d s for a deployment's lock", LEASE_S);
     return MEMORIES_INVALID;
 }
 

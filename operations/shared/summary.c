@@ -101,6 +101,6 @@ void summary_blame(const struct summary *summary, memories_error **error)
 {
     json_object *event = last_event(summary);
     if (event)
-        error_cause(error, "the deployment's last event in the shared state is \"%s\", by %s at %s",
+        error_cause(error, "the deployment's last event in the shared state is \"%s\", recorded by %s at %s",
                     json_get_string(event, "event"), json_get_string(event, "actor"), json_get_string(event, "at"));
 }

@@ -118,7 +118,7 @@ json_object *addresses_list(const struct session *session, json_object *resource
     bool is_provided = balancer && balancer_is_provided(session);
     const char *name = json_string_at(json_get(json_at(json_get(balancer, "sites"), 0), "names"), 0), *unchecked = NULL;
     if (json_get_bool(balancer, "internal", false)) /* in this machine's network it may be somebody else's */
-        unchecked = "the load balancer is internal";
+        unchecked = "the load balancer is internal to its private network";
     else if (is_provided && !balancer_is_ready(session, resources))
         unchecked = "the load balancer is not ready";
     AUTO_JSON json_object *ports = json_object_new_array();
@@ -194,7 +194,7 @@ static const char *find_excuse(struct session *session, json_object *port,
     if (!site_probe_add(&probe, site, site, number, false))
         site_probe_start(&probe);
     return site_probe_await(&probe) && !probe.results->error_code
-               ? "this address does not respond to this machine, but the site's domain responds at another "
+               ? "this IP address does not respond to this machine, but the site's domain responds at another "
                  "address, such as a CDN's"
                : NULL;
 }
@@ -226,8 +226,8 @@ static int add_check(struct session *session, json_object *checks, json_object *
     const char *unchecked =
         failures ? find_excuse(session, port, &responses[first]) : json_get_string(port, "unchecked");
     if (!failures && !unchecked && !json_get(port, "site") && json_get_bool(port, "indirect", false))
-        unchecked = "the service works on its host, but this machine can't test the clients' access, because it "
-                    "uses a different network route than they do";
+        unchecked = "the service works on its host, but this machine can't test the clients' access, because "
+                    "this machine and the clients use different network routes";
     AUTO_FREE char *endpoint =
                        balancer_endpoint(NULL, sampled_host(port, first, size), (int)json_get_int(port, "port", 0)),
                    *message = NULL;

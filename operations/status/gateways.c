@@ -245,7 +245,7 @@ static int blame_members(const struct session *session, json_object *entries, js
             continue;
         json_object *member = json_find(json_get_array(status, "members"), "name", node);
         if (member && json_get_bool(member, "healthy", true) &&
-            (verdict_blame(member, "its gateway is down") ||
+            (verdict_blame(member, "the node's gateway is down") ||
              (json_get_bool(member, "bootstrapped", false) && json_set_bool(member, "reached", true))))
             return MEMORIES_NO_MEMORY;
     }

@@ -15,7 +15,7 @@ static char *describe(const char *id, const char *node, json_object *change, jso
     if (json_says(change, "kind", "system"))
         return text_format("%s: %s; reboot the machine when its upgrade is complete", node, text);
     if (json_says(change, "kind", "gpu"))
-        return text_format("%s: %s; to repeat the setup, run: memories restart %s --node %s", node, text, id, node);
+        return text_format("%s: %s; to repeat the GPU setup, run: memories restart %s --node %s", node, text, id, node);
     if (json_says(change, "kind", "packages") && !json_find(all, "kind", "build") &&
         !json_find(all, "kind", "database"))
         return text_format("%s: %s; to reinstall them, run: memories restart %s --node %s", node, text, id, node);

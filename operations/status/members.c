@@ -109,7 +109,7 @@ static int tell_missing(const struct session *session, json_object *status, cons
 {
     const char *known = json_get_string(status, "message");
     AUTO_FREE char *who =
-        count > 1 ? text_format("%s and %zu more have", first, count - 1) : text_format("%s has", first);
+        count > 1 ? text_format("%s and %zu more nodes have", first, count - 1) : text_format("%s has", first);
     AUTO_FREE char *text = who ? text_format("%s not been created (continue with `memories resume %s`)%s%s", who,
                                              session->id, known ? "; the other nodes: " : "", known ? known : "")
                                : NULL;

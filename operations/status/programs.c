@@ -93,7 +93,7 @@ char *program_describe(json_object *program, bool with_count)
     if (program_is_waiting(program) && !program_is_in_trouble(program)) {
         buffer_printf(&text, "has not started: it waits for %s",
                       json_get_bool(program, "launcher", false)
-                          ? "its files to arrive, or for a command that must run first"
+                          ? "the program's files to arrive, or for a command that must run first"
                           : "the node's setup to finish, or for its start delay to pass");
         return buffer_take(&text);
     }

@@ -84,7 +84,7 @@ static int judge_losses(const struct conversion *conversion, json_object *report
     error_set(error, MEMORIES_CONFLICT, "this %s deployment can't hold all of the data in %s", conversion->to.topology,
               conversion->file->name);
     error_cause(error, "the deployment would lack %s", names);
-    error_hint(error, "add a location for the untransferable data to the configuration, or add --allow-data-loss "
+    error_hint(error, "add a place to store the untransferable data to the configuration, or add --allow-data-loss "
                       "to continue without that data");
     return MEMORIES_CONFLICT;
 }

@@ -165,8 +165,8 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
                   "data that was written since the check at the start of the migration can't be transferred to the "
                   "new deployment");
         error_cause(error, "the new deployment would lack %s", json_object_get_string(text));
-        error_hint(error, "add a location for the newly written data to the configuration, or run the command again to "
-                          "list the data that would be lost");
+        error_hint(error, "add a place to store the newly written data to the configuration, or run the command again "
+                          "to list the data that would be lost");
         return MEMORIES_CONFLICT;
     }
     return 0;

@@ -59,7 +59,7 @@ static json_object *fetch_page(struct session *session, const char *url, const c
 
     const struct memories_http_response *response = responses.items;
     if (response->status == 200)
-        return json_parse(response->body, "the list of spaces", error);
+        return json_parse(response->body, "the server's list of note spaces", error);
     if (response->status)
         error_set(error, response->status == 503 ? MEMORIES_TRANSIENT : MEMORIES_FAILED,
                   "the server responded with status %d", (int)response->status);
@@ -127,7 +127,8 @@ static int compare(struct session *session, const char *server, const char *toke
 
         if (!failed && json_says(wanted, "digest", census_digest(&count.census, digest))) {
             session_printf(session, MEMORIES_EVENT_PHASE, "restore",
-                           "the server has the backup's %" PRId64 " notes, and the same number in each space",
+                           "the server has the backup's %" PRId64
+                           " notes, and the same number in each space (collection of notes) as in the backup",
                            count.census.total);
             return 0;
         }

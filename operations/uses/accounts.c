@@ -19,7 +19,7 @@ int uses_tell_topology(struct session *used, json_object *spec, const char *user
     const struct session_steps steps = { .slot_name = "converge",
                                          .request = request,
                                          .doing = "updating the accounts of the deployments that use this deployment",
-                                         .too_late = "did not update its accounts" };
+                                         .too_late = "did not update its accounts for client deployments" };
     return session_repeat(used, &steps, &answer, error);
 }
 
@@ -49,12 +49,13 @@ int uses_refuse_deletion(struct session *used, memories_error **error)
 
     if (!rule_applies(record_spec(used->record), RULE_PROTECT_USED_DATABASE)) {
         session_printf(used, MEMORIES_EVENT_WARNING, "uses",
-                       "%s uses %s, and loses the data that it stores there when that deployment is deleted "
+                       "%s uses %s, and loses the data that it stores there when the used deployment is deleted "
                        "(`defaults: \"1.1\"` would refuse the deletion)",
                        name, uses_name_of(used->record));
         return 0;
     }
-    error_set(error, MEMORIES_CONFLICT, "%s uses %s, and would lose its data", name, uses_name_of(used->record));
+    error_set(error, MEMORIES_CONFLICT, "%s uses %s, and would lose its data, which is stored there", name,
+              uses_name_of(used->record));
     error_hint(error, "first delete the deployments that use this deployment, or remove it from their `uses`; or "
                       "add --allow-data-loss (with `defaults: \"1.0\"` this is only a warning)");
     return MEMORIES_CONFLICT;

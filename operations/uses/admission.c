@@ -212,8 +212,8 @@ static memories_error *admit(struct session *session, const char *id, json_objec
                                .is_deleted = record_has_goal(session->record, "deleted") };
     if (!record && json_count(blocks) && store_is_shared(session->store))
         session_printf(session, MEMORIES_EVENT_WARNING, "admit",
-                       "this computer has no record of the deployment %s, so its firewall is not changed; if "
-                       "another computer manages that deployment, run there: memories state push %s",
+                       "this computer has no record of the deployment %s, so that deployment's firewall is not "
+                       "changed; if another computer manages that deployment, run there: memories state push %s",
                        id, id);
     if (!text_equals(record_id(record), id) || !needs_change(record, &pass))
         return NULL;

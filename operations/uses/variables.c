@@ -55,7 +55,8 @@ static int check_usable(const struct reading *reading, const struct session *oth
         return refuse(MEMORIES_INVALID, name, "a deployment can't use itself", "remove it from `uses`", error);
     if (is_namesake(reading->blueprint, other, name))
         return refuse(MEMORIES_CONFLICT, name,
-                      "on this computer, the name in `uses` refers to another deployment, which is not shared",
+                      "on this computer, the name in `uses` refers to another deployment, which is not shared with "
+                      "the team",
                       "if you mean the unshared deployment, share it with `memories state push`, or specify its id",
                       error);
     if (blueprint_is_on_this_machine(other->provider) && !blueprint_is_on_this_machine(reading->provider))
@@ -73,7 +74,7 @@ static int add_variables(json_object *all, json_object *variables, const char *n
     if (!json_first_entry(variables))
         return refuse(MEMORIES_INVALID, name, "the deployment in `uses` provides no environment variables for clients",
                       "connect to the addresses that `memories status` prints; with `provider: local`, also set "
-                      "network.join",
+                      "the key `network.join`",
                       error);
     json_each_member(variables, variable, value) {
         if (value && json_get(all, variable))

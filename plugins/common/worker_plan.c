@@ -129,7 +129,7 @@ static int32_t check_list(struct spec *spec, const char *name, json_object *list
         for (size_t k = 0; k < i; k++)
             if (json_object_equal(json_get(entry.keys, "name"), json_get(json_at(list, k), "name")))
                 return plugin_fail(spec->call, MEMORIES_INVALID, place_of(&entry, "name"), "choose another name",
-                                   "config.server.%s[%zu] has the same name", name, k);
+                                   "the entry config.server.%s[%zu] has the same name as this entry", name, k);
         int32_t code = check(&entry);
         if (code)
             return code;

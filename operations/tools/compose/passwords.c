@@ -137,12 +137,12 @@ struct secret {
 
 static void note_secret(struct import *import, const struct secret *secret, const char *name)
 {
-    const char *hint =
-        import_format(import, "deploy with --secret %s=%s%s", name, secret->file ? secret->file : "FILE",
-                      secret->is_required ? "" : " to keep the value; otherwise the secret gets a random value");
+    const char *hint = import_format(
+        import, "deploy with --secret %s=%s%s", name, secret->file ? secret->file : "FILE",
+        secret->is_required ? "" : " to keep the existing value; otherwise the secret gets a random value");
     import_note(import, secret->key, hint, "secret:%s replaces %s", name,
                 secret->file          ? "the content of this file"
-                : secret->is_required ? "this whole text, which holds a password"
+                : secret->is_required ? "this whole value, because it contains a password"
                                       : "this password");
 }
 

@@ -28,7 +28,7 @@ static const struct advice advices[] = {
       "a service is only restarted when it exits, and restart limits and delays can't be "
       "configured",
       "set the key `restart` to always, on-failure or never" },
-    { "logging", "memories keeps the output of each service", "read the output with `memories logs`" },
+    { "logging", "memories keeps the output of each service in its own logs", "read the output with `memories logs`" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add use_api_socket",
       "containers have podman's default privileges, and no access to their node's devices or namespaces",
@@ -45,7 +45,8 @@ static const struct advice advices[] = {
     { "init", "the image's entry point is the container's first process",
       "if the program needs an init process, put an init program from the image at the beginning "
       "of `entrypoint`" },
-    { "update_config rollback_config", "a failed update is rolled back",
+    { "update_config rollback_config",
+      "this key is not needed for rollbacks: a failed update is rolled back automatically",
       "use the key update.watch_s to set how long a new version is monitored" },
     { "platform pull_policy", "the node pulls the image for its own architecture, and pins its digest",
       "to fetch a newer image, run: memories update --rebuild" },

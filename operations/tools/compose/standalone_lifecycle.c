@@ -114,7 +114,7 @@ bool standalone_make_release(struct import_workload *workload, struct import_ser
         import_note(import, service->key,
                     "make sure that the other services can start before this service has finished",
                     "the service is run at each startup and retried until it succeeds, and no other service "
-                    "waits for it: %s",
+                    "waits for it to finish: %s",
                     obstacle);
         return false;
     }

@@ -17,7 +17,7 @@ static bool add_entry(struct import_service *service, const char *key, const cha
         return true;
 
     if (strchr(path, ':') || strstr(entry, "/..") || strlen(entry) > VOLUME_LENGTH_MAX) {
-        import_note_wrong(import, key, "a short path without a colon or \"/..\"");
+        import_note_wrong(import, key, "a short mount path without a colon or \"/..\"");
         return false;
     }
     if (json_count(volumes) >= VOLUMES_MAX) {

@@ -117,10 +117,11 @@ static bool give_up_name(struct import_workload *workload, struct import_service
     }
 
     const char *name = services_name(web, WEB_SERVICE "-app");
-    import_note(
-        workload->import, web->key, "to give the service the node's port and a domain, name it " WEB_SERVICE " again",
-        "the service is renamed to %s: a service named " WEB_SERVICE " is always public, and this service is private",
-        name);
+    import_note(workload->import, web->key,
+                "to make the service public, with the node's port and a domain, name it " WEB_SERVICE " again",
+                "the service is renamed to %s: a service named " WEB_SERVICE
+                " is always public, and this service is private",
+                name);
     return true;
 }
 
@@ -142,9 +143,10 @@ static bool take_name(struct import_workload *workload, struct import_service *s
 
     import_check(import, json_set_string(service->to, "name", WEB_SERVICE));
     import_note(import, service->key,
-                "if the service does not speak HTTP, restore its name, and list its port under the key `publish`",
+                "if the service does not speak HTTP, undo the renaming: restore its name, and list its port "
+                "under the key `publish`",
                 "the service is renamed to " WEB_SERVICE
-                ", so that it gets the node's port, a domain and the health check");
+                ", so that the service gets the node's port, a domain and the health check");
     return true;
 }
 

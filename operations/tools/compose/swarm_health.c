@@ -38,7 +38,7 @@ static void carry_health_times(struct import *import, json_object *check, const 
         double seconds = 0;
         if (text && (!compose_read_seconds(text, &seconds) || seconds > times[i].most)) {
             import_note_wrong(import, import_format(import, "%s.%s", key, times[i].from),
-                              import_format(import, "a time such as 1m30s, of at most %d s", times[i].most));
+                              import_format(import, "a duration such as 1m30s, of at most %d s", times[i].most));
             seconds = 0;
         }
         int64_t whole = seconds > 0 ? (int64_t)ceil(seconds) : times[i].otherwise;

@@ -87,7 +87,8 @@ static void carry_constraints(struct import_service *service)
                                                                                             : NULL;
         if (!role && !is_about_platform(text)) {
             import_note(import, import_format(import, "%s.deploy.placement.constraints[%zu]", service->key, i),
-                        "set placement.node; or label the nodes, and add the constraint under placement.constraints",
+                        "set the service's key `placement.node`; or label the nodes, and add the constraint under "
+                        "`placement.constraints`",
                         "not imported: the constraint can't match, because the nodes of a new swarm have different "
                         "names, and no labels");
             continue;

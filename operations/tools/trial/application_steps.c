@@ -34,7 +34,7 @@ int trial_visit(struct trial *trial, char **text, memories_error **error)
         return error_set(error, MEMORIES_FAILED, "the number of rows in the database is %" PRId64 ", not %" PRId64,
                          trial->rows, expected);
     return trial_saw(text, error, "an HTTPS request to the application has written row %" PRId64 "%s", expected,
-                     expected > 1 ? ", and counted the earlier rows" : "");
+                     expected > 1 ? ", and the application's response counts the earlier rows too" : "");
 }
 
 /* As `memories run`, for a line of sh that prints a number. */
@@ -78,7 +78,7 @@ int trial_run(struct trial *trial, char **text, memories_error **error)
     if (rows != trial->rows)
         return error_set(error, MEMORIES_FAILED, "a command on the node counts %" PRId64 " rows, not %" PRId64, rows,
                          trial->rows);
-    return trial_saw(text, error, "a command on the node reads the same database");
+    return trial_saw(text, error, "a command on the node reads the same database as the application");
 }
 
 /* The database's socket lies beside its files. */
@@ -111,7 +111,7 @@ int trial_grow(struct trial *trial, char **text, memories_error **error)
 int trial_restore(struct trial *trial, char **text, memories_error **error)
 {
     if (!trial->backup.rows) /* the step "backup" has told why */
-        return error_set(error, MEMORIES_UNSUPPORTED, "there is no backup");
+        return error_set(error, MEMORIES_UNSUPPORTED, "there is no backup for the trial to restore");
     if (trial_outcome(memories_restore(trial->context, trial->id, trial->backup.file, NULL, error)))
         return MEMORIES_FAILED;
     trial->rows = trial->backup.rows;

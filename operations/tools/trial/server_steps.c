@@ -94,8 +94,8 @@ static int under_load(struct trial *trial, int (*work)(struct trial *, memories_
     if (failed)
         return failed;
     if (load.lost)
-        return error_set(error, MEMORIES_FAILED, "%u of %u requests were lost; the first: %s", load.lost, load.sent,
-                         memories_error_message(first_loss));
+        return error_set(error, MEMORIES_FAILED, "%u of %u requests were lost; the first failure: %s", load.lost,
+                         load.sent, memories_error_message(first_loss));
     return trial_saw(text, error, "none of %u requests was lost; the slowest took %" PRId64 " ms", load.sent,
                      load.longest_ms);
 }

@@ -20,7 +20,7 @@ json_object *trial_workload(const char *role)
     AUTO_JSON json_object *workload =
         json_parse("{\"packages\": [{\"name\": \"memories-server\", \"commands\": [\"memories-server\"]}],"
                    " \"ports\": [8000], \"health\": {\"path\": \"/healthz\"}}",
-                   "the workload of a trial", NULL);
+                   "the workload configuration of a trial", NULL);
     json_object *words = json_object_new_array();
     int failed = json_set(workload, "command", words);
     for (size_t i = 0; !failed && i < ARRAY_COUNT(command); i++)

@@ -255,7 +255,8 @@ int trial_change(struct trial *trial, char **text, memories_error **error)
 int trial_reconfigure(struct trial *trial, char **text, memories_error **error)
 {
     if (json_equal(trial->config->config, trial->changed->config))
-        return error_set(error, MEMORIES_UNSUPPORTED, "there is nothing to change");
+        return error_set(error, MEMORIES_UNSUPPORTED,
+                         "there is nothing to change: this trial stage has no new settings for the node");
     memories_config *former = trial->config;
     trial->config = trial->changed;
     trial->changed = former;
@@ -339,7 +340,8 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
     memories_deployment *deployment = memories_recover(context, trial->id, trial->config, error);
     AUTO_FREE char *answer = deployment ? memories_plan_update(context, trial->id, trial->config, error) : NULL;
     memories_deployment_free(deployment);
-    AUTO_JSON json_object *plan = answer ? json_parse(answer, "the plan after a recovery", error) : NULL;
+    AUTO_JSON json_object *plan =
+        answer ? json_parse(answer, "the plan for updating the recovered deployment", error) : NULL;
     if (!plan)
         return MEMORIES_FAILED;
     if (json_count(json_get_array(plan, "operations")))

@@ -206,8 +206,8 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
     for (size_t i = 0; !has_files && i < ARRAY_COUNT(keys); i++)
         if (json_get(workload, keys[i]))
             return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
-                               "add workload.directory, for example `directory: .`", "there is no directory to %s",
-                               i ? keys[i] : "serve");
+                               "add workload.directory, for example `directory: .`",
+                               "there is no directory to %s: workload.directory is not set", i ? keys[i] : "serve");
     if (!has_files)
         return MEMORIES_OK;
     spec->failed |= json_take_members(shipment, workload, (const char *const[]){ "static", "keep", NULL });

@@ -24,9 +24,10 @@ static const struct field {
     [MINUTE] = { "minutes", "a minute", 0, 59, "", "write 0 to 59" },
     [HOUR] = { "hours", "an hour", 0, 23, "", "write 0 to 23" },
     [DAY] = { "days", "a day of the month", 1, 31, "", "write 1 to 31" },
-    [MONTH] = { "months", "a month", 1, 12, "janfebmaraprmayjunjulaugsepoctnovdec", "write 1 to 12, or jan to dec" },
+    [MONTH] = { "months", "a month", 1, 12, "janfebmaraprmayjunjulaugsepoctnovdec",
+                "write a month from 1 to 12, or jan to dec" },
     [WEEKDAY] = { "weekdays", "a day of the week", 0, 7, "sunmontuewedthufrisat",
-                  "write 0 to 7 (0 and 7 both mean Sunday), or sun to sat" },
+                  "write a day of the week from 0 to 7 (0 and 7 both mean Sunday), or sun to sat" },
 };
 
 struct reader {
@@ -68,8 +69,8 @@ static int32_t read_item(const struct reader *reader, const struct field *field,
     if (field == &fields[WEEKDAY] && first && !last) /* fri-sun */
         last = field->most;
     if (first > last)
-        return REFUSE(reader, "write two ranges with a comma between them", "the range %ld-%ld ends before it starts",
-                      first, last);
+        return REFUSE(reader, "to wrap around, write two ranges with a comma between them",
+                      "the range %ld-%ld ends before it starts", first, last);
     if (step < 1 || step > field->most + 1)
         return REFUSE(reader,
                       "a step (/N) applies only within its own field: for every two hours, write \"0 */2 * * "

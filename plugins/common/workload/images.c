@@ -62,7 +62,7 @@ static int32_t check_keys(struct spec *spec, json_object *holder, bool has_image
                            "expected either `image` or `image_archive`, found both");
     if (!has_image && first_key(holder))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, first_key(holder)),
-                           "remove the key, or add `image` or `build: dockerfile`",
+                           "remove the key, or add the key `image` or the setting `build: dockerfile`",
                            "this key applies only to a program that runs from an image, but no image is configured");
 
     json_each_string(json_get(holder, "volumes"), volume) {
@@ -100,7 +100,7 @@ static int32_t check_dependencies(struct spec *spec, json_object *services, json
     const char *where = workload_key(spec, service, "depends_on");
     json_each_string(json_get(service, "depends_on"), name) {
         if (!json_get(json_find(services, "name", name), CONTAINER))
-            return plugin_fail(spec->call, MEMORIES_INVALID, where, "name a service that runs an image",
+            return plugin_fail(spec->call, MEMORIES_INVALID, where, "name a service that runs from a container image",
                                "there is no such service \"%s\"", name);
     }
 
@@ -206,7 +206,7 @@ static int32_t take_web_port(struct spec *spec, json_object *workload, json_obje
             spec->call, MEMORIES_INVALID, workload_key(spec, program, "port"),
             "to expose the port, rename the service to `web`, or use the key `publish`; other containers "
             "can already reach all ports of this service",
-            "only the service `web` accepts this key");
+            "only the service `web` accepts this key, `port`");
     return MEMORIES_OK;
 }
 

@@ -110,7 +110,8 @@ void rest_read(struct memories_call *call, const struct rest_api *api, const voi
         read_refusal(call, api, setting, request, response, document, reply);
     } else if (!document) {
         reply->error = rest_error(call, request, MEMORIES_TRANSIENT, "got a response that can't be parsed");
-        reply->error.cause = plugin_format(call, "%u bytes that are not a JSON object", response->body_bytes);
+        reply->error.cause =
+            plugin_format(call, "the response has %u bytes that are not a JSON object", response->body_bytes);
     } else {
         reply->document = STEAL(document);
         if (api->follow)

@@ -141,7 +141,8 @@ static int add_difference(json_object *differences, const char *key, json_object
         return json_add(json_ensure_array(differences, key), json_ref(entry));
     if (text_equals(input, "bootstrap"))
         return 0;
-    return !difference_add(json_ensure_array(differences, key), input, "`%s` differs from the configuration", input);
+    return !difference_add(json_ensure_array(differences, key), input,
+                           "the resource's setting `%s` differs from the configuration", input);
 }
 
 /* A recovery can record only whole inputs as unknown. */

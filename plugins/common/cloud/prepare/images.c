@@ -36,7 +36,7 @@ int32_t images_choose_system(struct preparation *preparation)
     const char *system = system_is_standard(named) ? named : default_system(preparation);
     if (!preparation->terms->system_image(system, "x86_64"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "choose " SYSTEM_UBUNTU ", or an image of your own with cloud-init",
+                           "choose " SYSTEM_UBUNTU ", or an image of your own that has cloud-init installed",
                            "%s has no image of %s with cloud-init", preparation->cloud->name, system);
 
     preparation->failed |= json_set_string(preparation->choices, "system", system);

@@ -111,8 +111,8 @@ static const char *hint_of_lack(const struct preparation *preparation, const str
     if (demand->earlier)
         return plugin_format(
             preparation->call,
-            "an existing node keeps its %s until you set a different one: set a larger type, or lower the hardware "
-            "requirements",
+            "an existing node keeps its %s until you set a different one: set a larger machine type, or "
+            "lower the hardware requirements",
             key);
     return plugin_format(preparation->call, "choose a larger %s, lower the hardware requirements, or remove %s", key,
                          key);

@@ -16,7 +16,7 @@
 static const struct public_key_fault
     private_key = { "is a private key", "give the public key, which ssh-keygen -y -f FILE prints" },
     other_format = { "is not in OpenSSH format", "convert the key with ssh-keygen -i -f FILE (PEM: -m PKCS8)" },
-    several_lines = { "has several lines", "give each key as one item of the list, on one line" },
+    several_lines = { "has several lines", "give each SSH key as one item of the list, on one line" },
     no_type = { "does not begin with a key type that sshd accepts, such as ssh-ed25519 or ssh-rsa",
                 WHOLE_LINE ", not the file name" },
     damaged = { "is truncated or damaged", WHOLE_LINE },

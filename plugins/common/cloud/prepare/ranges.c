@@ -87,7 +87,7 @@ static int32_t choose_range(struct preparation *preparation, struct block networ
                            "%s needs an IPv4 CIDR block as the subnet's address range", preparation->cloud->name);
     if (!asked && !block_part(network, network.prefix + SUBNET_BITS, (uint32_t)index, &range->block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr", "choose a larger CIDR block",
-                           "the network's CIDR block is too small");
+                           "the network's CIDR block is too small to be divided into subnets");
     if (!block_holds(network, range->block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, subnet_path(preparation, subnet),
                            "choose a block within the network's CIDR block, or set config.network.cidr",

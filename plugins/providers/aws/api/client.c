@@ -54,7 +54,8 @@ static int32_t find_credentials(struct aws_client *client, struct memories_call 
     if (code)
         return code;
     if (found.expires_ms && found.expires_ms <= plugin_host->now_ms(call))
-        return plugin_fail(call, MEMORIES_DENIED, "AWS credentials", "renew the expired credentials at their source",
+        return plugin_fail(call, MEMORIES_DENIED, "AWS credentials",
+                           "renew the expired credentials with the tool or service that issued them",
                            "the AWS credentials have expired: %s", found.source);
     const struct access_token token = { .text = found.identity.access_key_id,
                                         .expires_ms = found.expires_ms,
