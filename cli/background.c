@@ -91,7 +91,8 @@ int background_resume(struct program *program, const char *id)
     pid_t pid;
     size_t resumes_before = count_resumes(program, id);
     int failed = start_resume(program, id, &pid);
-    const char *hint = SHORT_TEXT(256, "the remaining work is recorded; continue with: memories resume %s", id);
+    const char *hint =
+        SHORT_TEXT(256, "the remaining work of the operation is recorded; continue with: memories resume %s", id);
     if (failed)
         return report_problem(program, EXIT_RESUMABLE, hint, "cannot continue in the background: %s", strerror(failed));
     int ended = await(program, id, resumes_before, pid);

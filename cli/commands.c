@@ -23,7 +23,7 @@ const struct command commands[] = {
         .summary = "Preview the changes that deploy or update would make",
         .details = "With FILE, this command plans a new deployment. With ID and FILE, it plans an update. With "
                    "only ID, or --deployment ID, it plans an update of the stored configuration with the "
-                   "changes of --set.",
+                   "changes given by --set.",
         .words = { WORDS_DEPLOYMENT_OR_FILE, WORDS_FILE },
         .reads_config = true,
         .run = run_plan,
@@ -94,8 +94,8 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Print the stored configuration of a deployment",
         .details =
-            "The output is YAML, or JSON with --json. Values that may be secret are replaced by references, which "
-            "update, plan and deploy resolve.",
+            "The output is YAML, or JSON with --json. Values that may be secret are replaced by "
+            "references, which the commands update, plan and deploy resolve.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_export,
     },
@@ -161,9 +161,9 @@ const struct command commands[] = {
         .arguments = "ID [FILE]",
         .summary = "Apply a new configuration or new code to a deployment",
         .details =
-            "With ID but no FILE, the stored configuration and files are used, and --set and --secret change them. "
-            "Nodes that the change does not affect keep running. If the deployment does not become healthy, it is "
-            "rolled back to the previous configuration.",
+            "With ID but no FILE, the stored configuration and files are used, with any changes given by "
+            "--set and --secret. Nodes that the change does not affect keep running. If the deployment "
+            "does not become healthy, it is rolled back to the previous configuration.",
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .reads_config = true,
         .run = run_update,
@@ -337,8 +337,8 @@ const struct command commands[] = {
         .name = "agent",
         .arguments = "",
         .summary = "Monitor, heal, scale and back up all deployments",
-        .details = "The agent runs in the foreground until you press Ctrl-C. Each deployment's configuration selects "
-                   "its tasks and notifications.",
+        .details = "The agent runs in the foreground until you press Ctrl-C. Each deployment's configuration "
+                   "selects the tasks that the agent performs for it and the notifications that the agent sends.",
         .is_own_program = true,
         .needs_no_context = true,
         .run = run_agent,

@@ -395,7 +395,7 @@ int project_complete(struct program *program)
     gaps_fn *rule = find_rule(program->command);
     unsigned gaps = rule && project_exists() ? rule(program) : GAP_NONE;
     if (!gaps && program_has(program, OPTION_PROJECT_ENV))
-        return report_usage(program, "--env selects a deployment of " PROJECT_FILE
+        return report_usage(program, "--env selects a deployment of the configuration file " PROJECT_FILE
                                      ", so that file must be in the current directory, and ID must be omitted");
     if (!gaps)
         return EXIT_OK;

@@ -371,7 +371,7 @@ int print_finish(const struct program *program, int exit_code)
         raise(SIGPIPE);
     }
     report_problem(program, EXIT_FAILED, NULL, "standard output: cannot write: %s",
-                   errno ? strerror(errno) : "an earlier write failed");
+                   errno ? strerror(errno) : "an earlier write to this stream failed");
     return exit_code == EXIT_OK || exit_code == EXIT_CHANGES ? EXIT_FAILED : exit_code;
 }
 

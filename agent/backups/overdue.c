@@ -43,7 +43,7 @@ static void judge(struct visit *visit, const struct promise *promise)
     json_object *wait = json_get_object(visit->state, promise->key);
     if (!promise->is_wanted)
         incidents_dismiss(visit_subject(visit), promise->key, NULL,
-                          "the configuration no longer requests this backup task");
+                          "the configuration no longer requests the backup task that this incident was about");
     if (!promise->is_wanted || !promise->is_due || json_get_int(wait, "after", -1) != promise->last_number) {
         json_object_object_del(visit->state, promise->key);
         incident_end(visit_subject(visit), promise->key);
@@ -68,8 +68,8 @@ static void judge_place(const struct visit *visit, const char *directory)
 {
     if (directory && !path_is_url(directory) && strstr(directory, "://"))
         incident_begin(visit_subject(visit), ADDRESS_INCIDENT,
-                       "backup.to looks like a URL, but the backups are stored on this machine (set the key again "
-                       "with: memories update %s --set backup.to=URL)",
+                       "the key backup.to looks like a URL, but was treated as a local path, so the backups are "
+                       "stored on this machine (set the key again with: memories update %s --set backup.to=URL)",
                        visit->id);
     else
         incident_end(visit_subject(visit), ADDRESS_INCIDENT);

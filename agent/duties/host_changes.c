@@ -18,6 +18,7 @@ void host_changes_run(struct visit *visit)
     /* A node that is unwell may have told nothing. */
     if (kept && (!runs || text_equals(visit_status_word(visit->status), "running")))
         incidents_dismiss(visit_subject(visit), PREFIX, kept,
-                          runs ? "the node no longer reports this change to its host machine"
-                               : "the deployment is no longer supposed to be running");
+                          runs
+                              ? "the node no longer reports the change to its host machine that this incident was about"
+                              : "the deployment is no longer supposed to be running");
 }

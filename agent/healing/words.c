@@ -19,9 +19,9 @@ static const struct {
     [DECISION_UNREACHED] = { "healing/unreached",
                              "the provider reports the nodes' machines as healthy, so the agent's machine may have "
                              "lost "
-                             "its connection to them",
-                             "find the cause with `memories status`; on a cloud, if this machine's address has "
-                             "changed, allow the new address with",
+                             "its connection to those machines",
+                             "find the cause with `memories status`; on a cloud, if this machine's IP address has "
+                             "changed, allow the new address in the firewall with",
                              "update", false },
     [DECISION_SEEN_BY_PEERS] = { "healing/seen-by-peers",
                                  "the other cluster members report no problem, so the fault may be in the network "
@@ -30,8 +30,8 @@ static const struct {
     [DECISION_NO_MAJORITY] = { "healing/no-majority",
                                "no majority of the cluster members is working and reachable from the agent's "
                                "machine",
-                               "see the recovery options with", "status", false },
-    [DECISION_NEEDED] = { "healing/needed", "the cluster would lose its majority during the repair",
+                               "see the options for recovering the cluster with", "status", false },
+    [DECISION_NEEDED] = { "healing/needed", "the cluster would lose its majority during the repair of the node",
                           "if an interruption is acceptable, restart the node with", "restart", true },
     [DECISION_ONLY_COPY] = { "healing/only-copy",
                              "replacing the node would lose data of which no other node has a copy",
@@ -52,11 +52,12 @@ static const struct {
                              "a program on the node can't start until its files have arrived or a preceding command "
                              "has "
                              "run",
-                             "see the details with `memories status`, and continue with", "resume", false },
+                             "see the details with `memories status`, and continue the unfinished operation with",
+                             "resume", false },
     [DECISION_UNTRIED] = { "healing/untried",
                            "the configuration of the last update has not run successfully yet, and may be the cause of "
                            "the failure",
-                           "correct the update, or roll back with", "update --rollback", false },
+                           "correct the update's configuration, or roll back with", "update --rollback", false },
     [DECISION_OUTDATED] = { "healing/outdated",
                             "the node's operating system has changed since the application was built or the database "
                             "was "

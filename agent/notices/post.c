@@ -142,7 +142,8 @@ static void send_courier(const char *route, json_object *delivery)
         return;
     errand_clear(errand);
     char reason[REASON_BYTES_MAX];
-    snprintf(reason, sizeof reason, "can't run " COURIER_PROGRAM ", which is expected in the agent's directory: %s",
+    snprintf(reason, sizeof reason,
+             "can't run " COURIER_PROGRAM ", which is expected in the agent's directory of helper programs: %s",
              strerror(failed));
     conclude(route, delivery, OUTCOME_FAILED, reason);
 }
@@ -159,7 +160,8 @@ static void deliver(const char *route, json_object *delivery)
     else if (address || json_get_string(delivery, "url"))
         send_courier(route, delivery);
     else if (json_object_object_get_ex(delivery, "url", NULL))
-        conclude(route, delivery, OUTCOME_REFUSED, "the webhook's URL is no longer known");
+        conclude(route, delivery, OUTCOME_REFUSED,
+                 "the webhook's URL is no longer known, so this notification can't be sent");
 }
 
 /* ---- The thread ---- */

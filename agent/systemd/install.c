@@ -27,7 +27,7 @@ static bool read_file(const struct unit *unit, char **text)
         return complain("can't read %s: %s", unit->path, problem.message);
     return unit_text_is_generated(*text) ||
            complain("%s masks the systemd unit, or was not written by --install\nThe file was not changed; move "
-                    "it away first.",
+                    "it away first, and run the command again.",
                     unit->path);
 }
 
@@ -186,7 +186,8 @@ int uninstall_unit(const struct settings *settings)
     if (!unit_init(&unit, settings->state_dir) || !read_file(&unit, &text))
         return EXIT_FAILURE;
     if (!text) {
-        wrap_printf(stdout, "No unit is installed for %s: there is no %s.\n", settings->state_dir, unit.path);
+        wrap_printf(stdout, "No unit is installed for %s: there is no %s (the systemd unit file).\n",
+                    settings->state_dir, unit.path);
         return EXIT_SUCCESS;
     }
     if (!manager_check(&unit) || !take_away(&unit))

@@ -168,8 +168,10 @@ static void add_sites(const struct family *family, struct buffer *text, json_obj
 }
 
 static const struct family families[] = {
-    { "memories_deployment_info", "Always 1; the labels give the topology and the provider.", .add = add_info },
-    { "memories_deployment_status", "Always 1; a label gives the status of the deployment.", .add = add_status },
+    { "memories_deployment_info", "Always 1; the labels give the topology and the provider of the deployment.",
+      .add = add_info },
+    { "memories_deployment_status", "Always 1; a label of this metric gives the status of the deployment.",
+      .add = add_status },
     { "memories_deployment_up",
       "1 if the deployment was healthy at the agent's last check, else 0; only for deployments that should be running.",
       .add = add_up },
@@ -222,7 +224,7 @@ static void add_gauge(struct buffer *text, const char *name, const char *help, i
 
 void metrics_write(struct buffer *text, json_object *entries, json_object *incidents)
 {
-    add_heading(text, "memories_agent_info", "Always 1; a label gives the version of the agent.");
+    add_heading(text, "memories_agent_info", "Always 1; a label of this metric gives the version of the agent.");
     buffer_printf(text, "memories_agent_info{version=\"%s\"} 1\n", memories_version());
     add_gauge(text, "memories_agent_deployments", "Number of deployments in the state directory.",
               (int64_t)json_count(entries));

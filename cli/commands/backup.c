@@ -167,6 +167,6 @@ int run_backups(struct program *program)
         text_put_line(stdout, archive ? "\nBackups: " : "Backups: ", folder);
     else if (!archive)
         text_put_line(stdout, folder ? "No backups in " : "No backups: ",
-                      folder ? folder : "its configuration lacks the key `backup`");
+                      folder ? folder : "the deployment's configuration lacks the key `backup`");
     return code == EXIT_OK ? print_entries(program, files, "FILE", "name") : code;
 }

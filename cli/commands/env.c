@@ -52,7 +52,8 @@ static void advise(const struct program *program, json_object *document)
         report_advice(program, "Access: %s.", json_get_string(document, "access"));
     if (!json_object_object_get_ex(document, "hosts", &hosts))
         return;
-    report_advice(program, "The certificates contain the nodes' names, not their public addresses. Add to /etc/hosts:");
+    report_advice(program, "The certificates contain the nodes' names, not their public addresses. Add these lines to "
+                           "/etc/hosts:");
     json_each_member(hosts, node, address)
         report_advice(program, "%s %s", json_object_get_string(address), node);
     report_advice(program, "Or give the nodes static addresses: memories update %s --set network.static_ips=true", id);

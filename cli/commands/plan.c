@@ -213,7 +213,9 @@ static void print_keys(json_object *plan)
 static void print_missing_protections(json_object *defaults)
 {
     json_each(json_get_array(defaults, "missing_protections"), rule)
-        text_format_line(stderr, NOTE_LEAD("note"), "with defaults: \"%s\", %s; defaults: \"%s\" prevents that",
+        text_format_line(stderr, NOTE_LEAD("note"),
+                         "with defaults: \"%s\", %s; defaults: \"%s\" prevents that (set the key `defaults` in the "
+                         "configuration)",
                          json_get_string(defaults, "value"), json_get_string(rule, "text"),
                          json_get_string(rule, "since"));
 }
@@ -224,7 +226,8 @@ static void print_software_changes(json_object *plan)
         const char *name = json_get_string(change, "name");
         const char *from = json_get_string_or(change, "from", "?"), *to = json_get_string_or(change, "to", "?");
         if (text_equals(from, to))
-            text_format_line(stderr, NOTE_LEAD("note"), "%s changes to another build of %s", name, to);
+            text_format_line(stderr, NOTE_LEAD("note"), "the update changes %s to another build of version %s", name,
+                             to);
         else
             text_format_line(stderr, NOTE_LEAD("note"), "%s changes from %s to %s%s", name, from, to,
                              is_true(change, "is_downgrade") ? ", which needs --allow-downgrade" : "");
@@ -254,7 +257,8 @@ static void print_drift(FILE *out, json_object *plan)
         fputs(is_true(change, "repairable") ? "\n" : " (--repair leaves this)\n", out);
     }
     if (json_find_true(changes, "repairable"))
-        fprintf(out, "to undo the drift, run: memories update %s --repair\n", json_get_string(plan, "deployment_id"));
+        fprintf(out, "to undo the drift (changes made outside of memories), run: memories update %s --repair\n",
+                json_get_string(plan, "deployment_id"));
 }
 
 /* "   3 x machine t3.large (now 0)" */
@@ -327,7 +331,7 @@ static int print_part(struct program *program, json_object *plan, const char *pa
 {
     json_object *value;
     if (!json_object_object_get_ex(plan, part, &value))
-        return report_problem(program, EXIT_FAILED, NULL, "the plan has no %s", part);
+        return report_problem(program, EXIT_FAILED, NULL, "the plan has no %s section", part);
     return print_json_indented(program, value);
 }
 

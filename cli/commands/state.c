@@ -21,9 +21,9 @@ static const struct {
     const char *question; /* to be confirmed first; or NULL */
 } verbs[] = {
     [INIT] = { "init", "ADDRESS", "Created",
-               "Keep the passphrase safe: the shared state can be read only with the passphrase, or from a machine "
-               "that has joined. New deployments are stored there; move an existing deployment with: memories state "
-               "push ID",
+               "Keep the passphrase safe: the shared state can be read only with the passphrase, or from a "
+               "machine that has joined. New deployments are stored in the shared state; move an existing "
+               "deployment with: memories state push ID",
                NULL },
     [JOIN] = { "join", "ADDRESS", "Joined", NULL, NULL },
     [LEAVE] = { "leave", NULL, "Left", NULL,

@@ -216,8 +216,9 @@ static void print_archive(json_object *archive)
 {
     const char *address = json_get_string(archive, "address");
     if (address && json_get(archive, "at_risk_s"))
-        text_format_line(stdout, "Archive: ", "%s; the last %s would be lost now", address,
-                         moment_duration((int64_t)json_get_double(archive, "at_risk_s")).text);
+        text_format_line(stdout,
+                         "Archive: ", "%s; the last %s would be lost now, because those changes are not archived yet",
+                         address, moment_duration((int64_t)json_get_double(archive, "at_risk_s")).text);
     else if (address)
         text_format_line(stdout, "Archive: ", "%s; `memories backups` tells whether and how far it reaches", address);
 }

@@ -55,7 +55,7 @@ static void print_planned_stage(FILE *stream, json_object *stage)
     const char *refusal = json_get_string(json_get(stage, "error"), "message");
     fprintf(stream, "%s: %s. ", json_get_string(stage, "stage"), json_get_string(stage, "summary"));
     if (refusal) {
-        text_put_after(stream, "This stage will be skipped: ", refusal);
+        text_put_after(stream, "This stage of the trial will be skipped: ", refusal);
     } else {
         text_put(stream, json_get_string(stage, "name"));
         const char *app = json_get_string(stage, "app_name");
@@ -67,7 +67,7 @@ static void print_planned_stage(FILE *stream, json_object *stage)
     print_advice(stream, json_get(stage, "error"));
     const char *reason = json_get_string(stage, "fallback_reason");
     if (reason)
-        text_put_line(stream, "  This stage uses the provider's defaults instead: ", reason);
+        text_put_line(stream, "  This stage of the trial uses the provider's defaults instead: ", reason);
 }
 
 static bool has_work(json_object *offer)
@@ -111,7 +111,7 @@ static int confirm(struct program *program, json_object *offer)
         return EXIT_OK;
     if (!has_work(offer))
         return report_problem(program, EXIT_FAILED,
-                              "add --yes to write a report that explains why each stage is skipped",
+                              "add --yes to write a report of the trial that explains why each stage is skipped",
                               "no stage of the trial can run");
     if (confirm_can_ask(program) && confirm_ask("continue?"))
         return EXIT_OK;

@@ -344,7 +344,7 @@ int run_restore(struct program *program)
     memories_error *error = NULL;
     const char *path = settings->argument_count > 1 ? settings->arguments[1] : NULL;
     if (!path && !program_has(program, OPTION_AT))
-        return report_usage(program, "restore needs ID FILE, or ID --at TIME");
+        return report_usage(program, "restore needs ID FILE, or ID --at TIME, as its arguments");
     AUTO_ORIGIN struct origin origin = { 0 };
     int code = origin_open(program, path, &origin);
     if (code == EXIT_OK)
@@ -448,7 +448,7 @@ static bool confirms_deleting(const struct program *program, const memories_depl
     bool is_named = !program->project.name && (text_equals(word, id) || text_equals(word, name));
     if (is_named && !confirm_was_typed())
         return true;
-    const char *lost = "all its data and secrets, including any passphrase that its backups need";
+    const char *lost = "all its data and secrets, including any passphrase that is needed to decrypt its backups";
     return name ? confirm_ask("delete %s (%s) with %s?", id, name, lost) : confirm_ask("delete %s with %s?", id, lost);
 }
 

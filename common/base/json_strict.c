@@ -21,7 +21,8 @@ static int parse(const char *text, int depth_max, int flags, json_object **json,
     /* The text is given with its final NUL, which ends a number that is the whole document. */
     *json = json_tokener_parse_ex(tokener, text, (int)strlen(text) + 1);
     enum json_tokener_error reason = json_tokener_get_error(tokener);
-    error->reason = reason == json_tokener_continue ? "the text ends too early" : json_tokener_error_desc(reason);
+    error->reason = reason == json_tokener_continue ? "the text ends too early, before the JSON value is complete"
+                                                    : json_tokener_error_desc(reason);
     error->offset_bytes = json_tokener_get_parse_end(tokener);
     json_tokener_free(tokener);
     return reason == json_tokener_success ? 0 : EINVAL;

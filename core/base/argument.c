@@ -44,7 +44,8 @@ int argument_options(void *options, size_t size, size_t least, const void *given
     memcpy(&given_size, given, sizeof given_size);
     if (given_size < least || given_size > OPTIONS_BYTES_MAX)
         return error_with_hint(error, MEMORIES_INVALID,
-                               "initialize the struct with its defaults macro, which sets `size`",
+                               "initialize the struct with its defaults macro from memories/memories.h, which sets the "
+                               "field `size`",
                                "the `size` field of struct %s has the invalid value %u", name, given_size);
     if (given_size > size && !is_zero((const unsigned char *)given + size, given_size - size))
         return error_with_hint(

@@ -216,7 +216,8 @@ static int read_all(struct refresh *refresh)
     }
     if (refresh->unread) {
         AUTO_FREE char *reason = error_reason(refresh->unread);
-        report(executor->engine, MEMORIES_EVENT_WARNING, "continuing with the recorded state of %s%s: %s",
+        report(executor->engine, MEMORIES_EVENT_WARNING,
+               "continuing with the recorded state of %s%s, because the current state can't be read: %s",
                memories_error_where(refresh->unread), refresh->unread_count > 1 ? " and others" : "",
                reason ? reason : "");
     }

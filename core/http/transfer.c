@@ -331,8 +331,9 @@ static void fill_failure(struct transfer *transfer, CURLcode result)
         tell_timeout(transfer);
     else
         leave_out_time(transfer->words);
-    const char *words = transfer->too_large                ? "the response is larger than allowed"
-                        : transfer->refused                ? "the caller stopped reading the response"
+    const char *words = transfer->too_large ? "the response is larger than allowed"
+                        : transfer->refused
+                            ? "the caller stopped reading the response, so the HTTP transfer was aborted"
                         : transfer->broken_off             ? "the request was aborted"
                         : result == CURLE_SEND_FAIL_REWIND ? "the connection was closed before a response arrived"
                         : *transfer->words                 ? transfer->words

@@ -100,7 +100,8 @@ enum load_failure loader_check_metadata(const char *path, const struct plugin_fi
     if (!metadata && memories_error_code(problem) == MEMORIES_NOT_FOUND)
         return LOAD_OK;
     if (!metadata)
-        return refuse(LOAD_LINK, path, "make the file readable", error, "it can't be read: %s",
+        return refuse(LOAD_LINK, path, "make the file readable, so that the plugin can be loaded", error,
+                      "it can't be read: %s",
                       memories_error_cause(problem) ? memories_error_cause(problem) : memories_error_message(problem));
     enum load_failure failure = descriptor_check_metadata(path, metadata, error);
     return failure ? failure
@@ -170,8 +171,8 @@ static enum load_failure query_module(struct module *module, const struct plugin
                                       memories_error **error)
 {
     const char *path = module->plugin.path;
-    static const char hint[] = "define the function with MEMORIES_PLUGIN from memories/plugin.h; if this file is not "
-                               "a plugin, remove it from the plugin directory";
+    static const char hint[] = "define the plugin's entry function with the macro MEMORIES_PLUGIN from "
+                               "memories/plugin.h; if this file is not a plugin, remove it from the plugin directory";
     if (!module->query)
         return refuse(LOAD_NOT_A_PLUGIN, path, hint, error,
                       "the file has no function %s_%s_LTX_" ENTRY_POINT " or " ENTRY_POINT,
@@ -189,7 +190,7 @@ static enum load_failure check_duplicate(const struct module *module, memories_e
     for (const struct module *other = modules; other; other = other->next)
         if (other->ready && other->isolated == module->isolated && other->plugin.kind == plugin->kind &&
             !strcmp(other->plugin.name, plugin->name))
-            return refuse(LOAD_DUPLICATE, plugin->path, "remove one of the two files", error,
+            return refuse(LOAD_DUPLICATE, plugin->path, "remove one of the two files that contain this plugin", error,
                           "%s \"%s\" was already loaded from %s", plugin_kind_name(plugin->kind), plugin->name,
                           other->plugin.path);
     return LOAD_OK;
@@ -201,7 +202,7 @@ static enum load_failure refuse_init(const struct plugin *plugin, const char *wh
     const char *place = memories_error_where(reason), *cause = memories_error_cause(reason);
     bool elsewhere = place && strcmp(place, plugin->path);
     const char *hint = memories_error_hint(reason);
-    refuse(LOAD_INIT_FAILED, plugin->path, hint ? hint : "see the plugin's documentation for what it needs", error,
+    refuse(LOAD_INIT_FAILED, plugin->path, hint ? hint : "see the plugin's documentation for its requirements", error,
            "%s: %s%s%s%s%s", what, elsewhere ? place : "", elsewhere ? ": " : "", memories_error_message(reason),
            cause ? ": " : "", cause ? cause : "");
     if (memories_error_output(reason))
@@ -450,7 +451,8 @@ static int check_not_loaded(const char *name, memories_error **error)
 {
     for (const struct module *module = modules; module; module = module->next)
         if (module->decorated && (!name || is_called(&module->plugin, name)))
-            return error_with_hint(error, MEMORIES_CONFLICT, "configure the plugin before the first call that uses it",
+            return error_with_hint(error, MEMORIES_CONFLICT,
+                                   "configure the plugin before the first call to the library that uses the plugin",
                                    "%s %s is already in use", plugin_kind_name(module->plugin.kind),
                                    module->plugin.name);
     return 0;

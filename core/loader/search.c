@@ -293,7 +293,8 @@ static int list_file(struct listing *listing, const char *path, const char *modu
     const char *first = json_get_string(listing->first, module);
     if (first || strcmp(path, preferred)) {
         failure =
-            refuse(LOAD_DUPLICATE, path, "remove one of the two files, or change the order of the search path", &error,
+            refuse(LOAD_DUPLICATE, path,
+                   "remove one of the two files of this plugin, or change the order of the search path", &error,
                    "this plugin file is ignored, because %s comes first and is used", first ? first : preferred);
         return add_entry(listing, path, NULL, failure, error);
     }

@@ -117,8 +117,8 @@ int database_error(struct store *store, const char *doing, memories_error **erro
         error_hint(error, "the disk is full: free some space and run the command again");
     else if ((code & 0xff) == SQLITE_AUTH)
         error_hint(error,
-                   "restore the store's key file from a backup; without a backup, move %s away and record the "
-                   "existing deployments again with: memories recover",
+                   "restore the store's key file from a backup; without a backup, move the database %s away and "
+                   "record the existing deployments again with: memories recover",
                    store->path);
     else if ((code & 0xff) == SQLITE_CORRUPT || (code & 0xff) == SQLITE_NOTADB)
         error_hint(error, "the database file is damaged: restore it from a backup, or move it away to start with an "
@@ -165,8 +165,8 @@ static int refuse_older_at_work(struct store *store, memories_error **error)
             continue;
         error_set(error, MEMORIES_BUSY, "an older version of memories is working on %s", column_text(statement, 0));
         error_where(error, "%s", store->path);
-        error_hint(error, "wait until that process has finished: the store will be upgraded to a format that the "
-                          "older version can't read");
+        error_hint(error, "wait until that process has finished: the store (the state directory's database) will be "
+                          "upgraded to a format that the older version can't read");
         return MEMORIES_BUSY;
     }
     return 0;

@@ -201,8 +201,8 @@ static int check_revision(const struct lease *lease, int64_t revision, memories_
     if (!revision || revision == lease_revision(lease->fence))
         return 0;
     return error_with_hint(error, MEMORIES_BUSY,
-                           "read the deployment's record again, and decide whether the operation is still needed in "
-                           "its current state",
+                           "read the deployment's record again, and decide whether the operation is still needed for "
+                           "the deployment in its current state",
                            "another process has changed %s since this operation was planned", lease->deployment);
 }
 
@@ -292,7 +292,7 @@ int lease_check(struct store *store, const char *deployment, int64_t fence, memo
     if (failed || (row && sqlite3_column_int64(row, 3) == fence))
         return failed;
     error_set(error, MEMORIES_BUSY, "another process has taken over the work on %s", deployment);
-    error_hint(error, "`memories show %s --audit` shows what that process is doing", deployment);
+    error_hint(error, "`memories show %s --audit` shows what the other process is doing", deployment);
     return MEMORIES_BUSY;
 }
 

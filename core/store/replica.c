@@ -154,7 +154,8 @@ static int apply(struct applying applying, const void *changes, size_t bytes, me
               "before it");
     error_where(error, "%s", applying.store->path);
     error_cause(error, "%s",
-                code ? sqlite3_errstr(code) : "the entry changes a table that this version of memories does not know");
+                code ? sqlite3_errstr(code)
+                     : "the log entry changes a table that this version of memories does not know");
     return MEMORIES_FAILED;
 }
 

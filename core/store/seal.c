@@ -184,7 +184,11 @@ static int read_key(struct seal *seal, memories_error **error)
     OPENSSL_cleanse(content, bytes);
     free(content);
     seal->has_key = bytes == sizeof seal->key;
-    return seal->has_key ? 0 : error_set(error, MEMORIES_FAILED, "%s is not a valid store key", seal->path);
+    return seal->has_key
+               ? 0
+               : error_set(error, MEMORIES_FAILED,
+                           "%s is not a valid store key (the key that encrypts the state directory's secrets)",
+                           seal->path);
 }
 
 static int add_functions(struct store *store, memories_error **error)

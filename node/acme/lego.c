@@ -152,12 +152,16 @@ static void explain_refusal(const char *error, struct diagnosis *diagnosis)
         { "unauthorized", CAUSE_AUTHORITY,
           "could not validate the domain: check that no other server responds on port 80 "
           "of the domain" },
-        { "caa", CAUSE_AUTHORITY, "is not allowed to issue for the domain: allow it in the domain's CAA records" },
-        { "rateLimited", CAUSE_AUTHORITY, "refuses the order for now, because one of its rate limits was reached" },
+        { "caa", CAUSE_AUTHORITY,
+          "is not allowed to issue certificates for the domain: allow this certificate authority in "
+          "the domain's CAA records" },
+        { "rateLimited", CAUSE_AUTHORITY,
+          "refuses the certificate order for now, because one of its rate limits was reached" },
         { "invalidContact", CAUSE_AUTHORITY, "rejects the email address: set a valid address in network.acme.email" },
         { "rejectedIdentifier", CAUSE_AUTHORITY,
-          "does not issue certificates for such a name: use a name in a domain that you own" },
-        { "serverInternal", CAUSE_AUTHORITY, "is unavailable, and the order will be retried" },
+          "does not issue certificates for this kind of domain name: use a name in a domain that you "
+          "own" },
+        { "serverInternal", CAUSE_AUTHORITY, "is unavailable, and the certificate order will be retried" },
         { "", CAUSE_AUTHORITY, "refuses" },
     };
     size_t i = 0;
@@ -178,16 +182,16 @@ enum outcome lego_judge_failure(const char *output, struct diagnosis *diagnosis)
         explain_refusal(error + strlen(ERROR_TYPE), diagnosis);
     else if (strstr(entry, "x509: "))
         diagnosis_set(diagnosis, CAUSE_AUTHORITY,
-                      "the node does not trust the certificate authority's server: check network.acme.root, "
-                      "the package ca-certificates and the node's clock. lego says: %s",
+                      "the node does not trust the certificate authority's server: check network.acme.root, the "
+                      "package ca-certificates and the node's clock. The ACME client lego says: %s",
                       entry);
     else if (strstr(entry, "get directory"))
         diagnosis_set(diagnosis, CAUSE_AUTHORITY,
-                      "can't reach the certificate authority: check network.acme.directory, and "
-                      "that the node may connect to it. lego says: %s",
+                      "can't reach the certificate authority: check network.acme.directory, and that the node may "
+                      "connect to it. The ACME client lego says: %s",
                       entry);
     else
-        diagnosis_set(diagnosis, CAUSE_AUTHORITY, "the certificate order failed. lego says: %s", entry);
+        diagnosis_set(diagnosis, CAUSE_AUTHORITY, "the certificate order failed. The ACME client lego says: %s", entry);
     bool is_refused = strstr(entry, "acme: error: 4") && !strstr(entry, "badNonce");
     if (strstr(output, VALIDATED))
         return is_refused ? OUTCOME_REFUSED : OUTCOME_UNKNOWN;

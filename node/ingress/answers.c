@@ -20,8 +20,10 @@ static const struct answer {
     { 411, "Length Required", "http_request_denied", "This site requires a Content-Length header for a request body.",
       "no-length", "" },
     { 413, "Content Too Large", "http_request_denied", "The body is larger than this site allows.", "too-large", "" },
-    { 421, "Misdirected Request", "http_request_error", "This host name requires a separate connection.", "misdirected",
-      "" },
+    { 421, "Misdirected Request", "http_request_error",
+      "This host name requires a separate connection: the current connection was opened for "
+      "another host name.",
+      "misdirected", "" },
     { 429, "Too Many Requests", "http_request_denied",
       "This client address has sent more requests than this site allows.", "too-many", RETRY_LATER },
     { 500, "Internal Server Error", "proxy_internal_error", "The gateway has failed.", NULL, "" },

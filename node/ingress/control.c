@@ -49,8 +49,8 @@ int control_open(struct control *control, const char *path, struct problem *prob
 static void drop_client(struct control *control, size_t index)
 {
     if (control->clients[index].holds)
-        ingress_log("a connection to the control socket was closed, which ends that client's hold on incoming "
-                    "requests");
+        ingress_log("a connection to the control socket was closed, which cancels that client's request to hold "
+                    "incoming requests in a queue");
     close(control->clients[index].fd);
     control->clients[index] = control->clients[--control->client_count];
 }
@@ -127,7 +127,8 @@ static void run_command(struct control_client *client, const char *command, stru
     } else if (!strcmp(command, "open") || is_about_port(command, "open ", &client->port)) {
         client->pending = PENDING_OPEN;
     } else {
-        reply(client, "error: expected hold, drain, serve, open [PORT], await PORT or retire PORT");
+        reply(client, "error: expected one of the commands hold, drain, serve, open [PORT], await PORT or retire "
+                      "PORT");
     }
 }
 

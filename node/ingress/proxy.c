@@ -144,7 +144,8 @@ static int add_generation(struct proxy *proxy, const struct haproxy_setup *setup
     if (generation_start(proxy->program, setup, initial, &generation, problem))
         return problem->status;
     if (proxy->generation_count == GENERATIONS_MAX) {
-        ingress_log("closing %u connections that were opened before the last %d route changes",
+        ingress_log("closing %u connections that were opened before the last %d route changes, to limit the "
+                    "number of old HAProxy processes",
                     proxy->generations[0]->stats.clients, GENERATIONS_MAX);
         end_generation(proxy, 0);
     }
@@ -249,7 +250,8 @@ static bool keep_generation(struct generation *generation, const struct desired_
     struct problem problem;
     bool was_retired = generation->is_retired;
     if (retires && generation_has_failed(generation, &problem)) {
-        ingress_log("lost the connections of a previous HAProxy process: %s", problem.message);
+        ingress_log("lost the client connections that a previous HAProxy process was still serving: %s",
+                    problem.message);
         return false;
     }
     if (generation_reconcile(generation, desired, retires, &problem)) {

@@ -47,7 +47,7 @@ static int read_protocol(const struct json_member *member, enum protocol *protoc
     else if (json_member_is(member, "tcp"))
         *protocol = PROTOCOL_TCP;
     else if (member->value.length && !json_member_is(member, "auto"))
-        return problem_invalid(problem, member->name, "expected auto, http or tcp");
+        return problem_invalid(problem, member->name, "expected \"auto\", \"http\" or \"tcp\"");
     return 0;
 }
 
@@ -55,7 +55,7 @@ static int read_log_detail(const struct json_member *member, enum log_detail *de
 {
     *detail = json_member_is(member, "off") ? LOG_OFF : json_member_is(member, "short") ? LOG_SHORT : LOG_FULL;
     if (member->value.length && *detail == LOG_FULL && !json_member_is(member, "full"))
-        return problem_invalid(problem, member->name, "expected full, short or off");
+        return problem_invalid(problem, member->name, "expected \"full\", \"short\" or \"off\"");
     return 0;
 }
 
@@ -191,9 +191,9 @@ static int read_steps(const struct json_member *member, bool has_tls, struct are
     AUTO_BUFFER struct buffer rules = { 0 };
     struct json_reader reader = json_member_reader(member);
     if (route->check || !route->primary_check_port || !json_member_items(member))
-        return problem_invalid(
-            problem, member->name,
-            "expected a list of steps, in a route that sets `primary_check_port` and does not set `check`");
+        return problem_invalid(problem, member->name,
+                               "expected a list of health check steps; this setting also requires that the route sets "
+                               "`primary_check_port` and does not set `check`");
     gateway_begin_steps(&rules, route->primary_check_port, has_tls);
     json_reader_enter(&reader, JSON_KIND_ARRAY);
     for (size_t i = 1; json_reader_item(&reader); i++)

@@ -32,7 +32,8 @@ static void apply(struct watch *watch, struct proxy *proxy, struct settings *set
     if (is_retry && clock_monotonic_ms() < watch->retry_ms)
         return;
     if (!proxy_apply(proxy, settings, &problem)) {
-        ingress_log("%s: applied, and the gateway now has %zu routes", watch->path, proxy->settings.route_count);
+        ingress_log("%s: applied this routes file, and the gateway now has %zu routes", watch->path,
+                    proxy->settings.route_count);
         settle(watch, proxy);
         return;
     }

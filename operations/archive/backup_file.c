@@ -28,7 +28,7 @@ static int read_first_line(struct backup_file *file, memories_error **error)
         return backup_refuse(file->name, "is not a backup", error);
     if (sscanf(line + strlen(BACKUP_MAGIC), "%9d", &format) == 1 && format > BACKUP_FORMAT_LATEST)
         return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                               "a newer version of memories wrote this backup: use that version",
+                               "a newer version of memories wrote this backup: use that version to read it",
                                "%s has format %d; this version of memories supports formats up to %d", file->name,
                                format, BACKUP_FORMAT_LATEST);
     if ((format != BACKUP_FORMAT_PLAIN && format != BACKUP_FORMAT_PLAIN_BUNDLES) ||
@@ -70,7 +70,8 @@ static int check_length(const struct backup_file *file, memories_error **error)
         return error_set_errno(error, errno, "can't read %s", file->name);
     if (file->data_bytes == (uint64_t)info.st_size - file->data_at)
         return 0;
-    return backup_refuse(file->name, "is incomplete: its length differs from the recorded length", error);
+    return backup_refuse(file->name, "is incomplete: its length differs from the length that is recorded in its header",
+                         error);
 }
 
 /* Up to here the bundles have counted as data. */

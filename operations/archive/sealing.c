@@ -55,7 +55,7 @@ static int parse_line(const char *line, struct parameters *parameters, const cha
     if (strcmp(line, again) != 0 || !parameters->cost)
         return backup_refuse(name, "is damaged at its beginning", error);
     return parameters->cost > COST_MAX
-               ? backup_refuse(name, "requires more than 1 GiB of memory to derive its key", error)
+               ? backup_refuse(name, "requires more than 1 GiB of memory to derive its key from the passphrase", error)
                : 0;
 }
 

@@ -53,7 +53,7 @@ int archiver_put_takeover(json_object *changes, json_object *record, uint32_t fl
                          "the option to take over the archive can't be combined with the option to leave the archive "
                          "unchanged");
     if (takes && !json_get(record_spec(changes), "archive"))
-        return error_with_hint(error, MEMORIES_INVALID, "set backup.archive.to to the archive's address",
+        return error_with_hint(error, MEMORIES_INVALID, "set the key backup.archive.to to the archive's address",
                                "the configuration has no archive to take over");
 
     char token[16 + 1];

@@ -179,7 +179,8 @@ static int begin_holding(struct session *session, const char *status, struct way
     memories_error *problem = NULL;
     int failed = hooks_begin(session, way, &problem);
     if (failed == MEMORIES_FAILED && !strcmp(status, "deploying")) {
-        error_set(error, failed, "%s may not be ready for a backup: its deployment was interrupted", session->id);
+        error_set(error, failed, "%s may not be ready for a backup: its deployment was interrupted before it finished",
+                  session->id);
         error_hint(error, "finish the deployment with: memories resume %s", session->id);
     }
     if (failed)

@@ -154,7 +154,7 @@ static int refuse_missing(const struct backup_file *file, json_object *missing, 
               file->name, names);
     explain_unreadable(file, error);
     error_hint(error,
-               "give the value with --secret %s=FILE; or " WITH_THE_KEY
+               "give the secret's value with --secret %s=FILE; or " WITH_THE_KEY
                "; or, if the data does not need that value, generate a new value with --secret %s",
                name, name);
     return MEMORIES_DENIED;

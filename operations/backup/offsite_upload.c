@@ -125,8 +125,10 @@ static int fetch_former(const struct upload *upload, bool may_replace, memories_
     if (found < 0)
         return error_move(error, STEAL(problem));
     if (outcome == MEMORIES_DENIED && found)
-        return refuse_former(
-            upload, "these credentials can't read the existing object to check whether it may be overwritten", error);
+        return refuse_former(upload,
+                             "these credentials can't read the existing object at the backup's URL to check whether it "
+                             "may be overwritten",
+                             error);
     return 0;
 }
 

@@ -168,7 +168,8 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     /* A rollback would discard what the node acknowledges after its boot. */
     if (!restore_is_live(session->topology) && node_data_may_go_on_alone(session)) {
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                       "the restore is not rolled back, because the node may have accepted new writes");
+                       "the restore is not rolled back, because the node may have accepted new writes that a "
+                       "rollback would discard");
         error_deployment_hint(error, "fix the cause of the failure, and finish the restore: memories resume %s",
                               session->id);
         return false;

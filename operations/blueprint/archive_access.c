@@ -76,7 +76,9 @@ static bool is_application_as_root(json_object *service)
 static int warn_of_root(struct blueprint *blueprint, const char *kind, const char *name, const char *advice)
 {
     AUTO_FREE char *text =
-        text_format("%s %s runs as root, so it can use this role and delete the archive; %s", kind, name, advice);
+        text_format("%s %s runs as root, so it can use this role (the nodes' cloud identity) and delete the "
+                    "archive; %s",
+                    kind, name, advice);
     return notes_warn(blueprint->notes, ARCHIVE_ROLE_WHERE, text);
 }
 

@@ -66,10 +66,11 @@ static int require_gateways(const struct plugin *topology, const struct blueprin
     json_object *network = json_get(blueprint->config, "network"), *spec = blueprint->spec;
     const char *key = key_of_sites(network);
     if (key && !sites_in(spec)) {
-        error_set(error, MEMORIES_INVALID, "the topology %s does not support sites", topology->name);
+        error_set(error, MEMORIES_INVALID,
+                  "the topology %s does not support sites (websites configured under `network`)", topology->name);
         error_where(error, "config.network.%s", key);
         error_hint(error, "remove this key from the configuration; or, if the topology has gateways, rebuild the "
-                          "topology with the current plugin kit to add support for sites");
+                          "topology plugin with the current plugin kit to add support for `network.sites`");
         return MEMORIES_INVALID;
     }
 
@@ -79,7 +80,7 @@ static int require_gateways(const struct plugin *topology, const struct blueprin
         error_set(error, MEMORIES_INVALID, "the deployment has no HTTP gateway, so `%s` would have no effect", keys[i]);
         error_where(error, "config.network.%s", json_get(network, keys[i]) ? keys[i] : "sites");
         error_hint(error, "remove the key, or %s",
-                   key ? "rebuild the topology with the current plugin kit" : "add network.domain");
+                   key ? "rebuild the topology plugin with the current plugin kit" : "add network.domain");
         return MEMORIES_INVALID;
     }
     return 0;

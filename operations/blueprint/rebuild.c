@@ -39,7 +39,7 @@ int rebuild_check(json_object *spec, const char *id, memories_error **error)
             return 0;
 
     error_set(error, MEMORIES_INVALID, "%s has nothing to rebuild", id);
-    error_cause(error, "only a workload with `build`, or with a service that runs an image, can be rebuilt");
+    error_cause(error, "only a workload with the key `build`, or with a service that runs an image, can be rebuilt");
     error_hint(error, "run the update without --rebuild");
     return MEMORIES_INVALID;
 }

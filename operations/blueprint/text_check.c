@@ -61,7 +61,7 @@ static int check_text(struct blueprint *blueprint, const char *text, const char 
     if (key && !text_begins_with(key, "backup.") && !text_begins_with(key, "health.") && has_placeholder_in_word(text))
         failed |= notes_warn(blueprint->notes, path,
                              "this value has a placeholder inside a word: %a, %c, %d, %l, %n, %p and %r expand to an "
-                             "address, a path or a name even there; write %% for a literal percent sign");
+                             "address, a path or a name even inside a word; write %% for a literal percent sign");
     return failed ? error_no_memory(error) : 0;
 }
 

@@ -84,8 +84,9 @@ static int note_exposed_root(struct blueprint *blueprint)
 
     if (may_import_from_data(json_get(workload, "commands")) &&
         notes_warn(blueprint->notes, "config.workload.commands",
-                   "these commands run as root in the data directory, so Python can import modules that a service "
-                   "has written there; write `python3 -I`, or set defaults: \"1.2\""))
+                   "these commands run as root in the data directory, so Python can import modules that a "
+                   "service has written there; run Python as `python3 -I`, or set defaults: \"1.2\" in the "
+                   "configuration"))
         return MEMORIES_NO_MEMORY;
     if (!workload_sets_loader(workload))
         return 0;

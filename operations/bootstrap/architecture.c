@@ -199,7 +199,7 @@ static int check_shipped(const struct knowledge *known, json_object *node, const
         /* A build without a sysroot, like that of Debian's packages, has all but the worker. */
         AUTO_FREE char *remedy =
             shipped->is_folder && architecture_has(has, GATEWAY_PROGRAM)
-                ? text_format("copy the build for %s as described in docs/sdk/installing-from-source.md", has)
+                ? text_format("copy the build for %s CPUs as described in docs/sdk/installing-from-source.md", has)
                 : architecture_remedy(has);
         AUTO_FREE char *hint = offer_types(known, remedy, built_for);
         return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);

@@ -143,8 +143,8 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
     return FIRST_FAILURE(
         failed,
         add_notes(notes, staying, "keeps running as root",
-                  ", because an earlier version deployed it that way; to give the service a dedicated account, "
-                  "set `user: own` in its configuration (this restarts the service)"),
+                  ", because an earlier version of memories deployed it that way; to give the service a "
+                  "dedicated account, set `user: own` in its configuration (this restarts the service)"),
         add_notes(notes, ignoring, "the service's key `user` is stored but has no effect",
                   ": on this provider, all services run under one account"));
 }

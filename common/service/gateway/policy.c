@@ -214,7 +214,9 @@ static void write_authorization(struct buffer *text)
     refuse_if(text,
               "guarded !{ var(txn.space) -m str * } { url_param(space) -m found } "
               "!{ url_param(space),url_dec,strcmp(txn.space) eq 0 }",
-              (struct refusal){ 403, "foreign_space", "this token is not valid for the requested space", NO_HEADER });
+              (struct refusal){ 403, "foreign_space",
+                                "this token is not valid for the requested space (a named collection of notes)",
+                                NO_HEADER });
 }
 
 static void refuse_rate(struct buffer *text, const char *condition, long rate, const char *what)

@@ -266,12 +266,13 @@ static int choose_space(struct exchange *exchange, const struct token *token, co
     bool asks_for_all = text_equals(asked, "*") && exchange->route->takes_all_spaces;
     if (asked && !asks_for_all && !space_is_name(asked))
         return problem_invalid(&request->problem, "space",
-                               "a space's name must consist of 1 to 63 letters, digits and . _ @ -");
+                               "a space's name must consist of 1 to 63 letters, digits and . _ @ - (a space is a named "
+                               "collection of notes)");
     if (token && *token->space) {
         request->space = token->space;
         if (asked && strcmp(asked, token->space))
             return problem_set(&request->problem, 403, "foreign_space",
-                               "this token is not valid for the requested space");
+                               "this token is not valid for the requested space (a named collection of notes)");
         return 0;
     }
     request->space = asked && !asks_for_all ? asked : DEFAULT_SPACE;

@@ -107,11 +107,13 @@ static int take_token(struct tokens *tokens, char **words, size_t count, struct 
         if (!space_is_name(words[2]))
             return problem_invalid(
                 problem, NULL,
-                "expected * (all spaces) or the name of one space, which has 1 to 63 letters, digits and . _ "
-                "@ -");
+                "expected * (all spaces) or the name of one space (a collection of notes), which has 1 to 63 "
+                "letters, digits and . _ @ -");
         if (token.right == RIGHT_REPLICATE)
             return problem_invalid(
-                problem, NULL, "the access right \"replicate\" applies to all spaces: write * as the token's space");
+                problem, NULL,
+                "the access right \"replicate\" applies to all spaces (collections of notes): write * as the "
+                "token's space");
         snprintf(token.space, sizeof token.space, "%s", words[2]);
     }
     if (count == 4 && read_digest(words[3], &token, problem))
@@ -162,10 +164,11 @@ int tokens_check(const struct tokens *tokens, struct problem *problem)
 {
     array_each(tokens->items, tokens->count, token) {
         if (!token->has_digest)
-            return problem_invalid(problem, NULL,
-                                   "the token \"%s\" has no hash: provide the hash in the token's line or in "
-                                   "--digests",
-                                   token->name);
+            return problem_invalid(
+                problem, NULL,
+                "the token \"%s\" has no hash: provide the hash in the token's line of the tokens file, or "
+                "with the option --digests",
+                token->name);
         for (const struct token *other = tokens->items; other < token; other++)
             if (!memcmp(other->digest, token->digest, sizeof token->digest))
                 return problem_invalid(problem, NULL, "the tokens \"%s\" and \"%s\" have the same hash", other->name,

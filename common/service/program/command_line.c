@@ -56,7 +56,7 @@ static void apply(const struct option_rule *rule, const char *value)
     else if (rule->values->count < OPTION_VALUES_MAX)
         rule->values->items[rule->values->count++] = value;
     else
-        wrong_usage("--%s: given more than %d times", rule->name, OPTION_VALUES_MAX);
+        wrong_usage("--%s: this option is given more than %d times", rule->name, OPTION_VALUES_MAX);
 }
 
 static struct option *list_options(const struct command_line *line)

@@ -30,7 +30,7 @@ static int refuse_stopped(const struct session *session, memories_error **error)
 {
     error_set(error, MEMORIES_CONFLICT, "%s is stopped, and its nodes can only be backed up while they are running",
               session->id);
-    error_hint(error, "start it with: memories start %s", session->id);
+    error_hint(error, "start the deployment with: memories start %s", session->id);
     return MEMORIES_CONFLICT;
 }
 
@@ -42,8 +42,10 @@ static int explain_off(struct session *session, const char *remedy, memories_err
     error_set(&off, code, "the workload that was stopped for the backup of %s %s%s", session->id,
               remedy ? remedy : "could not be started again", remedy ? ", but was not confirmed to be healthy" : "");
     if (remedy)
-        error_hint(&off, "check the status with: memories status %s; finish with: memories resume %s", session->id,
-                   session->id);
+        error_hint(&off,
+                   "check the status with: memories status %s; finish starting the workload with: memories "
+                   "resume %s",
+                   session->id, session->id);
     else if (last_good_differs(session))
         error_hint(&off,
                    "start the workload with: memories resume %s; if its configuration does not work, roll back to "

@@ -44,8 +44,8 @@ static void note_failure(struct session *session, memories_error *problem, memor
     if (code == MEMORIES_CANCELLED || code == MEMORIES_TIMEOUT) {
         free(STEAL(problem->hint));
         error_hint(&problem,
-                   "a node that has started defragmenting continues in the background: do not stop it before "
-                   "`memories status %s` shows it healthy; then run the command again",
+                   "a node that has started defragmenting continues in the background: do not stop that node "
+                   "before `memories status %s` shows it healthy; then run the command again",
                    session->id);
     }
     session_audit(session, code == MEMORIES_CANCELLED ? "interrupted" : "failed", error_to_json(problem));

@@ -40,7 +40,8 @@ static int check_text(const char *what, const char *text, size_t length, memorie
 static int add_message(json_object *page, const char *message, memories_error **error)
 {
     if (strlen(message) > MESSAGE_BYTES_MAX)
-        return error_with_hint(error, MEMORIES_INVALID, "write a longer text into an HTML file, and use --page FILE",
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "for a longer message, write the text into an HTML file, and use --page FILE",
                                "the message is longer than %d bytes", MESSAGE_BYTES_MAX);
     if (check_text("the message", message, strlen(message), error))
         return MEMORIES_INVALID;

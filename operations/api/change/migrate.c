@@ -18,7 +18,7 @@ static int settle_config(const struct session *source, memories_config *config, 
     const char *name = record_name(source->record);
     if (config->backup || config->assignments)
         return error_set(error, MEMORIES_INVALID,
-                         "a migration requires a complete configuration, and does not accept a backup");
+                         "a migration requires a complete configuration, and does not accept a backup in its place");
     if (config->name && !text_equals(config->name, name))
         return error_with_hint(
             error, MEMORIES_INVALID,

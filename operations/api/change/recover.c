@@ -100,7 +100,7 @@ static int require_found(const struct recovery *recovery, json_object *answer)
         error_set(recovery->error, MEMORIES_NOT_FOUND, "provider %s has no resources of %s%s%s",
                   session->provider->name, session->id, place ? " in " : "", place ? place : "");
         error_hint(recovery->error, "%slist the existing deployments with: memories recover --provider %s",
-                   place ? "try another location, or " : "", session->provider->name);
+                   place ? "try another location (such as another region), or " : "", session->provider->name);
         return MEMORIES_NOT_FOUND;
     }
     if (!session->provider->ops.provider.prepare || json_get_object(answer, "choices"))
@@ -444,9 +444,9 @@ static void report_assumed_defaults(const struct recovery *recovery)
     if (!version_changes_matter(session, &recovery->blueprint, DEFAULTS_1_0, defaults_parse(DEFAULTS_NEWEST)))
         return;
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                   "defaults: \"%s\" is assumed for this deployment. If it used another version of the default "
-                   "settings, such as \"1.0\" from memories 1.0.0, set `defaults` in the configuration file, "
-                   "and before any other change run: memories update %s FILE",
+                   "the setting defaults: \"%s\" is assumed for this deployment. If the deployment used another "
+                   "version of the default settings, such as \"1.0\" from memories 1.0.0, set `defaults` in the "
+                   "configuration file, and before any other change run: memories update %s FILE",
                    defaults_text(DEFAULTS_IMPLICIT), session->id);
 }
 

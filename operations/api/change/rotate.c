@@ -167,8 +167,8 @@ static memories_deployment *rotate_passwords(memories_context *context, const ch
 {
     if ((what & ~MEMORIES_ROTATE_CUT_OFF) != MEMORIES_ROTATE_PASSWORDS || flags & MEMORIES_NO_WAIT) {
         error_set(error, MEMORIES_INVALID,
-                  "passwords must be rotated in a separate call that rotates nothing else and waits for "
-                  "completion");
+                  "passwords must be rotated in a separate call that rotates no keys or certificates, and "
+                  "waits for completion");
         error_hint(error, "run: memories rotate %s --passwords", id ? id : "ID");
         return NULL;
     }

@@ -197,11 +197,13 @@ static int refuse_moved(const struct listening *listening, memories_error **erro
     AUTO_JSON json_object *records = store_deployment_list(listening->store, true, error);
     if (!records || json_find(records, "id", listening->id))
         return records ? 0 : MEMORIES_FAILED;
-    return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "run the command again on a machine that now has the deployment's records",
-                           "%s has moved into or out of the shared state, so its records are no longer where this "
-                           "command was reading them",
-                           listening->id);
+    return error_with_hint(
+        error, MEMORIES_NOT_FOUND,
+        "run the command again on the machine that pulled the deployment, or, if it was pushed, on a "
+        "machine that has joined the shared state",
+        "%s has moved into or out of the shared state, so its records are no longer where this "
+        "command was reading them",
+        listening->id);
 }
 
 int memories_events(memories_context *context, const char *id, uint32_t last, int follow, memories_audit_fn *on_entry,

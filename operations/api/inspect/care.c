@@ -142,7 +142,8 @@ static int list_warnings(const char *const *texts, json_object **warnings, memor
 {
     for (size_t i = 0; texts && texts[i]; i++) {
         if (i == MEMORIES_WARNINGS_MAX)
-            return error_set(error, MEMORIES_INVALID, "at most %d warnings are allowed", MEMORIES_WARNINGS_MAX);
+            return error_set(error, MEMORIES_INVALID, "at most %d warnings are allowed in one call",
+                             MEMORIES_WARNINGS_MAX);
         if (check_text(texts[i], "a warning", MEMORIES_REMARK_BYTES_MAX, error))
             return MEMORIES_INVALID;
         if (json_add_string(*warnings ? *warnings : (*warnings = json_object_new_array()), texts[i]))

@@ -82,7 +82,7 @@ static int parse_range(const char *start, const char *end, uint32_t period_s, st
     }
     if ((range->end_ms - range->start_ms) / 1000 / range->period_s <= POINTS_MAX)
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "request a shorter time range or a longer period",
+    return error_with_hint(error, MEMORIES_INVALID, "request a shorter time range or a longer period per data point",
                            "the query would return more than %d data points", POINTS_MAX);
 }
 

@@ -32,7 +32,8 @@ static int check_status(const char *status, memories_error **error)
     if (text_is_among(status, statuses, ARRAY_COUNT(statuses)))
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "wait for running, stopped, degraded, starting, failed, interrupted or deleted",
+                           "wait for one of these statuses: running, stopped, degraded, starting, failed, interrupted "
+                           "or deleted",
                            "\"%s\" is not a status that can be waited for", status);
 }
 
@@ -166,7 +167,7 @@ memories_deployment *memories_wait(memories_context *context, const char *id, co
         if (atomic_load(&context->cancel))
             failed = error_set(error, MEMORIES_CANCELLED, "stopped on request");
         else if (left_ms <= 0)
-            failed = error_set(error, MEMORIES_TIMEOUT, "%s is not %s after %lld s: it is %s", found, status,
+            failed = error_set(error, MEMORIES_TIMEOUT, "%s is not %s after %lld s: its status is %s", found, status,
                                (long long)(limit_ms / 1000), memories_deployment_status(other));
         else
             clock_wait(MIN(pause_ms, left_ms), &context->cancel);

@@ -100,9 +100,9 @@ static int refuse_last_copy(const char *of, const char *address, const memories_
     error_set(error, MEMORIES_CONFLICT, "this machine may have the last copy of %s, so nothing was removed", of);
     error_where(error, "%s", address);
     error_cause(error, "%s", reason ? reason : "out of memory");
-    error_hint(error, "upload the copy with `memories state push --from-cache`, or keep it on this machine with "
-                      "`memories state pull ID --from-cache`; docs/operating/team/cache.md explains how to leave "
-                      "the shared state when its bucket is unavailable");
+    error_hint(error, "upload this machine's cached copy with `memories state push --from-cache`, or keep it on "
+                      "this machine with `memories state pull ID --from-cache`; docs/operating/team/cache.md "
+                      "explains how to leave the shared state when its bucket is unavailable");
     return MEMORIES_CONFLICT;
 }
 
@@ -144,7 +144,8 @@ static int refuse_unchecked(const struct cache_file *file, void *data)
     error_set(leaving->error, MEMORIES_CONFLICT, "this machine may have the last copy of %s, so nothing was removed",
               id);
     error_cause(leaving->error, "%s has records that the shared state may lack", file->path);
-    error_hint(leaving->error, "move that file to a safe place, or remove it if nobody needs these records");
+    error_hint(leaving->error,
+               "move that file to a safe place, or remove it if nobody needs the deployment records in it");
     return MEMORIES_CONFLICT;
 }
 

@@ -27,7 +27,8 @@ static int require_damage(struct state *state, const struct log *log, memories_e
         return failed;
     if (problem)
         return error_move(error, STEAL(problem));
-    error_set(error, MEMORIES_CONFLICT, "the shared state of %s is not damaged", log->id);
+    error_set(error, MEMORIES_CONFLICT,
+              "the shared state of %s is not damaged, so `state forget` does not remove its records", log->id);
     error_hint(error, "to move the deployment out of the shared state, run: memories state pull %s", log->id);
     return MEMORIES_CONFLICT;
 }

@@ -134,7 +134,7 @@ static int refuse_taken(const char *where, const char *word, memories_error **er
 {
     error_set(error, MEMORIES_CONFLICT, "%s already has a deployment %s", where, word);
     error_hint(error, "run `memories state` to see where each deployment is stored; to avoid the conflict, you can "
-                      "pull a shared deployment into another --state-dir");
+                      "pull a shared deployment into another state directory with --state-dir");
     return MEMORIES_CONFLICT;
 }
 
@@ -282,8 +282,8 @@ static int pull(struct move *move, json_object *record, bool is_shared, memories
         return end_log(move, error) ? MEMORIES_FAILED : finish_pull(move, error);
     if (move->mark && !move->replica)
         context_say(move->context, MEMORIES_EVENT_WARNING, move->id, "state",
-                    "the shared state no longer records who pulled this deployment out of it: make sure that "
-                    "nobody else has also run `memories state pull` for the deployment");
+                    "the shared state no longer records who pulled this deployment: make sure that nobody else "
+                    "has also run `memories state pull` for the deployment");
     if (move->mark && (!move->replica || trace == TRACE_LAST))
         return finish_pull(move, error);
     if (move->mark && remove_own(move, error))

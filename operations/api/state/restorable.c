@@ -239,7 +239,8 @@ static memories_backup_file *open_chosen(const struct shelf *shelf, json_object 
 {
     const char *path = json_get_string(chosen, "path");
     const char *passphrase = json_get_string(json_get(shelf->care, "backup"), "passphrase");
-    AUTO_FREE char *note = text_format("there is no archive, so the backup %s is used", path);
+    AUTO_FREE char *note =
+        text_format("there is no archive for a point-in-time restore, so the backup %s is used", path);
     context_say(shelf->context, MEMORIES_EVENT_WARNING, NULL, "restore", note);
     AUTO_BACKUP_SOURCE memories_backup_file *file = memories_backup_file_open(shelf->context, path, error);
     AUTO_ERROR memories_error *problem = NULL;
