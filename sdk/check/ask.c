@@ -135,7 +135,8 @@ void check_told_error(struct check *check, const char *slot, const memories_erro
                     memories_code_name(memories_error_code(error)));
     else if (end[-1] == '.' || strchr(message, '\n'))
         check_break(check, RULE_ERRORS, slot,
-                    "write one sentence without a final period, because the core adds the surrounding text",
+                    "write the error message as one sentence without a final period, because memories prints "
+                    "other text around the message",
                     "the message of an error is not a plain sentence: \"%s\"", message);
     else if (end - message > 500)
         check_break(check, RULE_ERRORS, slot, "put the service's original error text into `cause`",

@@ -70,8 +70,8 @@ const struct check_case check_cases[] = {
     { "create-again", RULE_TOKENS, "repeating `create` with the same token returns the same object", PROVIDER,
       .run = case_create_again },
     { "found-again", RULE_TOKENS,
-      "a created resource is found by its deployment, key and token, even if the request lacks its "
-      "outputs",
+      "a created resource is found by its deployment, key and creation token, even if the request "
+      "lacks the resource's outputs",
       PROVIDER, .run = case_found_again },
     { "update", RULE_STATES, "an in-place update keeps the existing object instead of replacing it", PROVIDER,
       .run = case_update },
@@ -128,7 +128,7 @@ const struct check_case check_cases[] = {
       TOPOLOGY, .run = case_status },
     { "release", RULE_RELEASE,
       "for every state of the nodes, `release` names the nodes that may be destroyed, or explains "
-      "why it can't",
+      "why no node may be destroyed yet",
       TOPOLOGY, .run = case_release },
     { "http", RULE_HTTP, "unreachable nodes and invalid responses don't make the plugin fail", TOPOLOGY,
       .run = case_http },
@@ -137,7 +137,7 @@ const struct check_case check_cases[] = {
     { "stateless", RULE_STATELESS, "results do not depend on earlier calls", TOPOLOGY, .run = case_stateless },
     { "actions", RULE_ACTIONS, "each step of an action can be repeated, and a failed change is not reported as done",
       TOPOLOGY, .run = case_actions },
-    { "restore", RULE_BACKUPS, "a file that is not a backup of this topology is refused", TOPOLOGY,
+    { "restore", RULE_BACKUPS, "a file that is not a backup of this topology is refused by a restore", TOPOLOGY,
       .run = case_restore },
     { "secrets", RULE_SECRETS, "secrets are neither displayed nor cached, and a missing secret causes no crash", BOTH,
       .run = case_secrets },
@@ -171,8 +171,10 @@ const struct check_case check_cases[] = {
       TOPOLOGY, .live = live_backup },
     { "live-restore", RULE_BACKUPS, "a restore brings back exactly the data in the backup", TOPOLOGY,
       .live = live_restore },
-    { "live-uses", RULE_PORTS, "a second deployment that lists this one in `uses` can write and read data", TOPOLOGY,
-      .live = live_uses },
+    { "live-uses", RULE_PORTS,
+      "a second deployment that lists the tested deployment in `uses` can write and read the "
+      "tested deployment's data",
+      TOPOLOGY, .live = live_uses },
     { "live-loss", RULE_DATA, "data loss is detected, and new data is initialized only on request", TOPOLOGY,
       .live = live_loss },
     { "live-delete", RULE_LIFE, "the deployment can be deleted", TOPOLOGY, .live = live_delete },

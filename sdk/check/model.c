@@ -47,8 +47,8 @@ static void compare(struct check *check, const struct object *expected, const ch
             check_fail(check, slot,
                        "return all of a resource's outputs from every call, because the returned outputs replace "
                        "the recorded ones",
-                       "%s, the %s of %s is %s, expected %s", when, lasting[i], expected->key, has ? has : "missing",
-                       had);
+                       "%s, the output `%s` of %s is %s, expected %s", when, lasting[i], expected->key,
+                       has ? has : "missing", had);
     }
     if (expected->is_node && expected->state == MEMORIES_STATE_READY && strcmp(slot, "discover") &&
         !json_get_string(outputs, "address"))
@@ -82,8 +82,8 @@ static void compare_marks(struct check *check, const struct object *object, json
     const char *token = json_get_string(resource, "token"), *node = json_get_string(resource, "node");
     if (token && *token && (strlen(token) < TOKEN_DIGITS_MIN || !text_begins_with(object->token, token)))
         check_break(check, RULE_TOKENS, "discover",
-                    "return at least the first 8 digits of the token, which the core uses to detect "
-                    "duplicates",
+                    "return at least the first 8 digits of the token that was passed to `create`, because the "
+                    "core uses the token to detect duplicate resources",
                     "%s was created with the token %s, but `discover` reports the token %s", object->key, object->token,
                     token);
     if (node && object->is_node && !text_equals(node, object->node))
@@ -105,7 +105,7 @@ static bool discover_agrees(struct rehearsal *rehearsal, const char *when)
         compare_marks(check, object, resource);
     }
     if (found && !check->failed && count != existing)
-        check_fail(check, "discover", NULL, "%s, %zu objects are found, expected %zu", when, count, existing);
+        check_fail(check, "discover", NULL, "%s, %zu objects are found, expected %zu objects", when, count, existing);
     return found && !check->failed;
 }
 

@@ -261,7 +261,7 @@ static bool carry_objects(struct rehearsal *rehearsal, struct rehearsal *next)
     array_each(rehearsal->objects, rehearsal->count, object)
         if (object->tries && !ARRAY_FIND(next->objects, next->count, key, object->key))
             return check_fail(
-                rehearsal->check, "lower", "derive resource keys from names, not from addresses",
+                rehearsal->check, "lower", "derive resource keys from node names, not from node addresses",
                 "when the plugin is called again with the nodes' assigned addresses, its result omits %s, "
                 "which already exists",
                 object->key);

@@ -38,7 +38,7 @@ static int select_with_dependencies(const char *key, void *user_data)
     if (object->is_node) {
         check_break(rehearsal->check, RULE_ADDRESSES, "lower", ADDRESS_HINT,
                     "a node's `address_resource` must be created before any node, but it is, or depends on, the "
-                    "node resource %s, which needs the address",
+                    "node resource %s, which can't be created without the address",
                     key);
         return MEMORIES_INVALID;
     }
@@ -131,7 +131,8 @@ static bool keeps_holder(struct rehearsal *rehearsal, const struct object *holde
             continue;
 
         check_break(rehearsal->check, RULE_ADDRESSES, "lower", ADDRESS_HINT,
-                    "once the address is assigned, the input %s of %s changes, which would replace that resource",
+                    "once the address is assigned to its node, the input %s of %s changes, which "
+                    "would replace that resource",
                     input, holder->key);
         return false;
     }

@@ -53,7 +53,9 @@ json_object *rehearsal_discover(struct rehearsal *rehearsal, const char *deploym
         json_object *resource = json_object_array_get_idx(resources, i);
         const char *owner = json_get_string(resource, "deployment"), *key = json_get_string(resource, "key");
         if (!owner || !key || !json_get_string(resource, "type") || !json_get_string(resource, "state")) {
-            check_fail(check, "discover", NULL, "resource %zu lacks at least one of deployment, key, type and state",
+            check_fail(check, "discover", NULL,
+                       "resource %zu in the result lacks at least one of the fields `deployment`, `key`, `type` and "
+                       "`state`",
                        i);
             return NULL;
         }

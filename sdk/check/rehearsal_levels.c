@@ -71,7 +71,7 @@ bool rehearsal_wait(struct rehearsal *rehearsal)
             return check_fail(
                 rehearsal->check, "read",
                 "report the state \"ready\" or \"broken\" in time, or raise the resource type's `timeout_s`",
-                "%s is still pending after the %lld s that its type allows", objects[0]->key,
+                "%s is still pending after the %lld s that its type allows in `timeout_s`", objects[0]->key,
                 (long long)rehearsal_timeout_ms(rehearsal, objects[0]->type) / 1000);
         if (objects[0]->poll_after_ms > rehearsal_timeout_ms(rehearsal, objects[0]->type))
             check_break(rehearsal->check, RULE_WAITING, NULL, NULL,

@@ -387,7 +387,8 @@ static bool count_found(struct rehearsal *rehearsal)
         return true;
     AUTO_JSON json_object *found = rehearsal_discover(rehearsal, rehearsal->deployment, &count);
     if (found && count != rehearsal->count)
-        check_fail(rehearsal->check, "create", "the same token must never create two objects",
+        check_fail(rehearsal->check, "create",
+                   "two `create` operations with the same token must never create two objects",
                    "%zu objects exist, but %zu were created", count, rehearsal->count);
     return found && count == rehearsal->count;
 }

@@ -69,10 +69,9 @@ static int32_t refuse_namesake(const struct design *design)
     json_object *machines = json_get(design->listing, "machines");
     for (size_t i = 0; i < json_count(machines); i++)
         if (text_equals(listing_label(json_at(machines, i), LABEL_DEPLOYMENT), design->driver->ssh->deployment))
-            return plugin_fail(
-                design->call, MEMORIES_CONFLICT, NULL, "run the command again",
-                "the hosting account already contains another deployment with the same id, which was created "
-                "in the same second as this deployment");
+            return plugin_fail(design->call, MEMORIES_CONFLICT, NULL, "run the command again",
+                               "the hosting account already contains another deployment with the same id, because both "
+                               "deployments were created in the same second");
     return MEMORIES_OK;
 }
 
@@ -203,11 +202,11 @@ static int32_t choose_keys(const struct design *design)
     if (json_get(design->request, "choices") || configured)
         return MEMORIES_OK;
 
-    const char *text = json_count(keys)
-                           ? "the SSH keys in ~/.ssh can also log in to the machines; `memories recover` needs such a "
-                             "login if the state directory is lost"
-                           : "only the deployment's own SSH key can log in to the machines; if the state directory "
-                             "is lost, `recover` can find the machines, but you can then only `delete` them";
+    const char *text =
+        json_count(keys) ? "the SSH keys in ~/.ssh can also log in to the machines; `memories recover` needs such a "
+                           "login if the state directory is lost"
+                         : "only the deployment's own SSH key can log in to the machines; if the state directory is "
+                           "lost, so is that key: `recover` can find the machines, but you can then only `delete` them";
     return preflight_note(design->result, "config.ssh_keys", text, false) ? plugin_no_memory(design->call)
                                                                           : MEMORIES_OK;
 }

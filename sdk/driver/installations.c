@@ -171,8 +171,10 @@ static int32_t prepare_task(struct task *task)
     const char *id = json_get_string(task->inputs, "instance_id");
     if (!name || (task->verb == VERB_CREATE && !json_says(task->machine, "instance_id", id))) {
         task->is_answered = true;
-        return plugin_operation_fail(task->call, task->index, MEMORIES_CONFLICT, task->operation.key,
-                                     "run the command again", "the node was planned before its machine existed");
+        return plugin_operation_fail(
+            task->call, task->index, MEMORIES_CONFLICT, task->operation.key, "run the command again",
+            "the node was planned before its machine existed, so the plan does not match the current "
+            "machine");
     }
 
     int32_t code = consult_machine(task);

@@ -167,7 +167,7 @@ static int32_t check_for_primary(const struct spec *spec, json_object *asked, co
         plugin_format(spec->call, "choose another port: {port: %d, to: %d}", offer->primary->direct_port, offer->port);
     return plugin_fail(spec->call, MEMORIES_INVALID, where, hint,
                        "this provider's load balancer runs on the nodes themselves, so it can't listen on port %d, "
-                       "which the replicas already use",
+                       "which the replicas already use on those nodes",
                        offer->port);
 }
 
@@ -178,8 +178,8 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     int port = outer_port(asked);
     if (belongs_to_sites(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "remove the entry (the ports of HTTPS sites are forwarded automatically), or choose another "
-                           "port",
+                           "remove the entry from the load balancer's `ports` (the ports of HTTPS sites are forwarded "
+                           "automatically), or choose another port",
                            "port %d belongs to %s", port, sites_where(planner->spec));
     if (!offer)
         return balancer_refuse_port(call, planner->options, where, inner_port(asked));
@@ -363,7 +363,7 @@ static int32_t check_site_port(const struct planner *planner, int port)
     bool is_in_the_way = planner->options->shares_ports && balancer_is_direct(spec) && !balancer_is_always_direct(spec);
     if (is_in_the_way || !balancer_takes(spec, port))
         return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
-                           "move the program to another port, such as 8080, and route a site to that port",
+                           "move the program to another port, such as 8080, and route an HTTPS site to that port",
                            "the HTTPS sites need port %d, but a program of the deployment already uses that port",
                            port);
     return MEMORIES_OK;
@@ -384,8 +384,8 @@ static int32_t check_site_sources(struct spec *spec, json_object *sources)
                 spec->call, MEMORIES_INVALID, "config.network.security.rules",
                 "add a firewall rule for port 443 that lists the source addresses that may reach all of the "
                 "sites",
-                "the firewall opens the ports %d and %d to different sources, but the sites that route to "
-                "these ports share port 443",
+                "the firewall opens the ports %d and %d to different sources, but the HTTPS sites that route "
+                "to these ports share port 443, so they must allow the same sources",
                 target_of_site(spec, 0), target_of_site(spec, i));
     }
     return MEMORIES_OK;
@@ -461,9 +461,9 @@ static int32_t add_unlisted_port(struct planner *planner, const struct balancer_
         return MEMORIES_OK;
     if (has_site && !offer->is_server)
         spec_warn(spec,
-                  "the load balancer also forwards port %d directly, without TLS, in addition to serving it as "
-                  "an HTTPS site; list the ports to forward in network.load_balancer.ports, or set that key to "
-                  "[]",
+                  "the load balancer serves port %d as an HTTPS site, but also forwards it directly, without "
+                  "TLS; to prevent that, list only the ports to forward in network.load_balancer.ports, or set "
+                  "that key to []",
                   offer->port);
     int port = offer->primary && balancer_is_direct(spec) ? offer->primary->direct_port : offer->port;
     AUTO_JSON json_object *asked = json_build(JSON_INT("port", port), JSON_INT("to", offer->port));
@@ -477,7 +477,7 @@ static int32_t add_ports(struct planner *planner)
     bool has_sites = sites_are_wanted(spec);
     if (listed && !json_count(listed) && !has_sites)
         return plugin_fail(spec->call, MEMORIES_INVALID, WHERE ".ports",
-                           "list at least one port, or remove the key to forward all ports",
+                           "list at least one port, or remove the key `ports` to forward all ports",
                            "the load balancer has no ports and no sites");
     int32_t code = has_sites ? sites_read(spec, planner->options) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(listed); i++)

@@ -64,7 +64,7 @@ static int32_t refuse_address(const struct reading *reading)
 {
     return refuse(reading,
                   EXAMPLE_HINT "; to serve a port without a domain name, use config.network.load_balancer.ports",
-                  "it is an IP address");
+                  "it is an IP address, not a host name");
 }
 
 static int32_t check_bare(const struct reading *reading, const char *text)
@@ -125,14 +125,16 @@ static int32_t encode(const struct reading *reading, char **name)
 static const char *label_problem(const char *label, size_t length)
 {
     if (!length)
-        return "one of its labels is empty";
+        return "one of its labels is empty (labels are the parts between the dots)";
     if (length > LABEL_BYTES_MAX)
         return "one of its labels has more than " MEMORIES_STRINGIFY(LABEL_BYTES_MAX) " characters";
     if (memchr(label, '*', length))
         return "a wildcard must be the entire first label";
     if (strspn(label, "abcdefghijklmnopqrstuvwxyz-" DIGITS) < length)
-        return "it contains characters other than letters, digits, hyphens and dots";
-    return *label == '-' || label[length - 1] == '-' ? "one of its labels begins or ends with a hyphen" : NULL;
+        return "the name contains characters other than letters, digits, hyphens and dots";
+    return *label == '-' || label[length - 1] == '-'
+               ? "one of its labels begins or ends with a hyphen (labels are the parts between the dots)"
+               : NULL;
 }
 
 static int32_t check_labels(const struct reading *reading, const char *name)

@@ -64,7 +64,8 @@ static int32_t read_port(const struct reader *reader, json_object *asked, json_o
         return plugin_fail(call, MEMORIES_INVALID, where,
                            plugin_format(call, "specify the site's target port, as in sites: [{names: [%s], to: %d}]",
                                          json_string_at(json_get(site, "names"), 0), options->offers[0].port),
-                           "the site specifies no target port, and the deployment has %zu ports", options->offer_count);
+                           "the site specifies no target port, and the deployment has %zu ports to choose from",
+                           options->offer_count);
     if (!offer)
         return balancer_refuse_port(call, options, where, port);
     static const char *const keys[] = { "path", "check", "proxy_protocol" };
@@ -98,7 +99,7 @@ static int32_t check_repetition(const struct reader *reader, json_object *site, 
         if (!json_equal(json_get(other, "certificate"), json_get(site, "certificate")))
             return plugin_fail(call, MEMORIES_INVALID, where,
                                "give all sites with this host name the same `certificate`, or none",
-                               "%s has a different certificate in an earlier site", name);
+                               "%s has a different certificate in an earlier site of the configuration", name);
     }
     return MEMORIES_OK;
 }
@@ -118,7 +119,8 @@ static int32_t read_name(struct reader *reader, json_object *site, const char *t
                                          name),
                            "no certificate can be ordered for the wildcard %s", name);
     if (++reader->name_count > GATEWAY_NAMES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, where, "use a wildcard host name, or several deployments",
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "use a wildcard host name, or split the sites across several deployments",
                            "the sites can have at most %d host names in total", GATEWAY_NAMES_MAX);
     return json_add_string(json_ensure_array(site, "names"), name) ? plugin_no_memory(call) : MEMORIES_OK;
 }
@@ -192,10 +194,11 @@ static int32_t settle_redirects(struct spec *spec)
         const char *path = json_get_string(json_at(sites, i / count), "path");
         const char *name = find_loop(spec, json_get_string(json_at(sites, i % count), "redirect_to"), path ? path : "");
         if (name)
-            return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
-                               "choose one host name to serve the content; in the site that lists that name, remove "
-                               "`redirect_to` or set it to that name",
-                               "the redirects form a loop: %s%s redirects back to itself", name, path ? path : "");
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, "config.network.sites",
+                "choose one host name to serve the content; in the site that lists that name, either remove "
+                "the key `redirect_to` or set it to that same name",
+                "the redirects form a loop: %s%s redirects back to itself", name, path ? path : "");
     }
     for (size_t i = 0; count--;) /* those that only redirect go to the end */
         if (site_only_redirects(json_at(sites, i)))

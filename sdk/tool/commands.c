@@ -34,7 +34,8 @@ static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
     [TOOL_OPTION_PRINT_REQUEST] = { "print-request", NULL,
                                     "print the request with its defaults filled in, and don't call the slot" },
     [TOOL_OPTION_STATE_DIR] = { "state-dir", "DIR",
-                                "keep the plugin's files, choices and secrets in this directory for later calls" },
+                                "keep the plugin's files, secrets and `prepare` results in this directory for later "
+                                "calls" },
     [TOOL_OPTION_DEPS] = { "deps", "[=FORM]",
                            "print only the package dependency on a version of memories that can run the plugin; "
                            "FORM: deb (the default) or rpm" },
@@ -63,8 +64,8 @@ static const struct tool_command tool_commands[] = {
         .name = "check",
         .arguments = "FILE",
         .summary = "Test whether a plugin follows the rules for plugins",
-        .details = "No cloud account is required: provider cases that need an account are skipped. Nothing is left "
-                   "behind.",
+        .details = "No cloud account is required: provider test cases that need an account are skipped. Nothing "
+                   "is left behind by the check.",
         .options = { TOOL_OPTION(CONFIG), TOOL_OPTION(LOG_IN), TOOL_OPTION(LIVE), TOOL_OPTION(WRITE), TOOL_OPTION(READ),
                      TOOL_OPTION(CHANGE), TOOL_OPTION(ADDRESS), TOOL_OPTION(ONLY), TOOL_OPTION(TIMEOUT),
                      TOOL_OPTION(SKIPS_OK), TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(TAP),

@@ -287,7 +287,8 @@ static void search_all(struct diagnosis *diagnosis)
     json_each(diagnosis->directories, directory) {
         if (json_says(directory, "state", "relative"))
             add_problem(diagnosis, load_failure_name(LOAD_UNTRUSTED_PATH),
-                        "the plugin path contains a relative directory, so the whole path is refused",
+                        "the plugin path contains a relative directory, so the whole path is refused and no plugin "
+                        "is loaded from it",
                         "use only absolute paths in MEMORIES_PLUGIN_PATH or --plugin-path");
     }
 }

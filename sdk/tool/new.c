@@ -219,7 +219,8 @@ static int refuse_scaffold(const struct tool_request *request, const char *subje
                                  language);
     return tool_report_usage(
         request, "Python templates exist only for `new driver` (a hosting company's API) and `new topology`; "
-                 "for a provider, copy examples/plugins/provider-sheet.exec, installed with the manual");
+                 "for a provider, copy examples/plugins/provider-sheet.exec, which is installed with the "
+                 "manual");
 }
 
 static void set_dates(struct project *project)

@@ -111,7 +111,8 @@ static int describe_spaces(struct request *request, struct store *store, struct 
         return request->problem.status;
 
     if (first_two.count > 1 || (first_two.count && strcmp(first_two.spaces->name, request->space)))
-        api_warn(warnings, "this export does not include the notes of other spaces; export all with space=*&f=jsonl");
+        api_warn(warnings, "this export does not include the notes of other spaces; export all with space=*&f=jsonl in "
+                           "the URL");
     return 0;
 }
 

@@ -46,7 +46,7 @@ static void tally(struct import *import, const struct record *record)
         input_warn(input, WARNING_RENAMED,
                    "this row's numeric id belongs to another note, so the row is added with the id \"%.80s\"; "
                    "to correct existing notes, edit an export and import it (with the setting `defaults: "
-                   "\"1.0\"`, such a row replaces the note)",
+                   "\"1.0\"`, such a row replaces the existing note)",
                    record->note.id);
 }
 

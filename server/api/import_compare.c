@@ -60,7 +60,7 @@ static bool keeps_cells(struct import *import, const struct record *record, stru
     input->line = record->line;
     input_warn(input, WARNING_NUMBERS_STORED,
                "the note \"%.80s\" is left unchanged: the only difference from this row is that the stored "
-               "note has its numbers as text",
+               "note has its numbers as text values",
                stored->id);
     return true;
 }

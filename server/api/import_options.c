@@ -42,8 +42,8 @@ static int read_number_style(struct request *request, enum bulk_format format, e
     for (*style = NUMBERS_POINT; *style < NUMBER_STYLES; ++*style)
         if (!strcmp(name, names[*style]))
             return 0;
-    return problem_invalid(&request->problem, "numbers", "\"%.60s\" is not valid; use `point`, `comma` or `text`",
-                           name);
+    return problem_invalid(&request->problem, "numbers",
+                           "\"%.60s\" is not valid as a number format; use `point`, `comma` or `text`", name);
 }
 
 int import_read_options(struct import *import)
@@ -67,8 +67,8 @@ int import_read_options(struct import *import)
     if (options->has_spaces && (import->bulk.format != BULK_JSON_LINES || options->text_name))
         return problem_invalid(
             &request->problem, "space",
-            "space=* accepts only an export of all spaces, sent as application/x-ndjson and without the "
-            "parameter `text`");
+            "an import with space=* accepts only an export of all spaces, sent as application/x-ndjson "
+            "and without the parameter `text`");
 
     options->date_name = request_parameter(request, "date_column");
     options->time_name = request_parameter(request, "time_column");
@@ -82,7 +82,8 @@ int import_read_options(struct import *import)
     while (import->policy < EXISTING_DEFAULT && !text_equals(policy, policy_names[import->policy]))
         import->policy++;
     if (policy && import->policy == EXISTING_DEFAULT)
-        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not valid; use `replace`, `keep` or `both`",
+        return problem_invalid(&request->problem, "existing",
+                               "\"%.60s\" is not valid as a policy for existing notes; use `replace`, `keep` or `both`",
                                policy);
     if (text_equals(options->text_name, ""))
         return problem_invalid(

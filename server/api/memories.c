@@ -224,8 +224,9 @@ static int read_change(struct json_reader *reader, struct request *request, stru
     change->note.space = request->space;
     for (size_t i = 0; i < transaction->count; i++)
         if (!strcmp(transaction->changes[i].note.id, change->note.id))
-            return problem_invalid(&request->problem, "id",
-                                   "memories[%zu] has the same id as this note; include each note only once", i);
+            return problem_invalid(
+                &request->problem, "id",
+                "the array element memories[%zu] has the same id as this note; include each note only once", i);
     return 0;
 }
 

@@ -144,9 +144,12 @@ static int answer_metrics(struct request *request)
     add_gauge(text, "memories_store_bytes", "Size of the store on disk.", store.bytes);
     add_gauge(text, "memories_index_pending_tasks", "Spaces whose index has yet to be built, merged or saved.",
               (int64_t)search_pending(api->search));
-    add_gauge(text, "memories_revision", "Revision that the store has reached.", store_checkpoint(api->store).revision);
+    add_gauge(text, "memories_revision", "Latest revision (change number) that the store of notes has reached.",
+              store_checkpoint(api->store).revision);
     add_gauge(text, "memories_lag_revisions",
-              "Number of revisions by which the store is known to lag behind its change log.", log.lag);
+              "Number of revisions by which the store is known to lag behind its change log (etcd or the "
+              "primary server).",
+              log.lag);
     add_gauge(text, "memories_log_up", "1 if the change log has responded recently, otherwise 0.", log.is_in_touch);
     add_gauge(text, "memories_uptime_seconds", "Time since the server started listening.",
               (clock_monotonic_ms() - api->started_ms) / 1000);

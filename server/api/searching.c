@@ -75,8 +75,8 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
                             "page");
     if (searched->outcome.used_text_bytes)
         api_warn(&warnings,
-                 "only the first %zu bytes of the query were used, since more would exceed the server's memory; use "
-                 "fewer words or a filter",
+                 "only the first %zu bytes of the query were used, since a longer query would exceed the "
+                 "server's memory; use fewer words or a filter",
                  searched->outcome.used_text_bytes);
     if (searched->warning)
         api_warn(&warnings, "%s", searched->warning);

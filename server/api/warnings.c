@@ -37,7 +37,9 @@ static void warn_of_empties(struct warnings *warnings, const struct filter *filt
             problem_invalid(&names, NULL, "%s%s%s", empty->name, names.status ? ", " : "", names.message);
 
     if (names.status && are_compared)
-        api_warn(warnings, "the filter has an empty text for %s; it matches only an empty value. Is a variable unset?",
+        api_warn(warnings,
+                 "the filter has an empty text for %s; that condition matches only an empty value. Is a "
+                 "variable unset in your script?",
                  names.message);
     else if (names.status)
         api_warn(warnings,

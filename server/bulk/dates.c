@@ -241,8 +241,8 @@ static int assume_zone(const char *text, const struct date *date, const struct c
     *zone = (struct zone){ offset < 0 ? '-' : '+', abs(offset) / 60, abs(offset) % 60 };
     if (change[1].local_minute - minute <= abs(leap))
         input_warn(input, WARNING_CLOCK_CHANGE,
-                   "the clocks of %s %s \"%.60s\" because of a clock change; the UTC offset from before the "
-                   "change is used",
+                   "the clocks of %s %s \"%.60s\" because of a clock change (such as daylight saving time); the "
+                   "UTC offset from before the change is used",
                    style->zone, leap > 0 ? "skip" : "repeat", text);
     return 0;
 }
@@ -266,8 +266,8 @@ int date_convert(const char *text, struct input *input, struct buffer *time, str
     if (strspn(text, DIGITS) > 4 && !text[strspn(text, DIGITS ".,")])
         return problem_invalid(
             problem, NULL,
-            "%.60s is a number, not a date, and may count days or seconds; format the column as dates, "
-            "such as 2026-05-03",
+            "%.60s is a number, not a date, and it is unclear whether it counts days or seconds; format "
+            "the column as dates, such as 2026-05-03",
             text);
     bool has_date = take_date(&at, &date);
     if (has_date && !*at)

@@ -137,7 +137,8 @@ static const char *find_owner(const struct tag_list *owners, const char *name, c
     if (count)
         input_warn(input, WARNING_NO_OWNER,
                    "an imported relation gets no tag %s, because the imported memories have several different "
-                   "values for that field; make a separate export for each value",
+                   "values for that field, and it is unclear which applies; make a separate export for each "
+                   "value",
                    name);
     return NULL;
 }

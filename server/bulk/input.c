@@ -13,8 +13,8 @@ static const struct {
     [OPTION_DATES] = { "dates", "add dates=dmy or dates=mdy to the URL, or write dates as 2026-05-03" },
     [OPTION_ZONE] = { "zone", "add a time zone to the URL, such as zone=Europe/Vienna, zone=UTC or zone=-07:00" },
     [OPTION_EXISTING] = { "existing",
-                          "add existing=keep or existing=both to the URL to keep the stored note, or dry_run=true to "
-                          "preview the import" },
+                          "add existing=keep or existing=both to the URL to keep the stored note, or add dry_run=true "
+                          "to preview the import" },
     [OPTION_MARK] = { "numbers", "add numbers=comma or numbers=point to the URL to set the decimal mark, so that range "
                                  "filters work" },
     [OPTION_NO_NUMBERS] = { "numbers", "add numbers=text to the URL to keep cells as they are written" },

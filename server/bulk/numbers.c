@@ -171,10 +171,10 @@ static void settle_column(struct column_numbers *column, struct settlement *sett
     if (counts[CELL_UNIT] || counts[CELL_CODE])
         add_remark(&settlement->unreadable, column, &examples[counts[CELL_UNIT] ? CELL_UNIT : CELL_CODE],
                    "is not a number, so the cells of this column are stored as written, and a range filter "
-                   "can't compare cells like this one");
+                   "can't compare cells that are not numbers");
     else if ((column->code_bytes || is_mostly_text) && style == NUMBERS_DEFAULT)
         add_remark(&settlement->doubtful, column, &column->local,
-                   "may not be meant as a number, and is stored as text");
+                   "may not be meant as a number, and is stored as text (it may be a code or an identifier)");
     else if (mark)
         convert_column(column, mark, settlement);
     else if (counts[CELL_COMMA])
@@ -183,7 +183,8 @@ static void settle_column(struct column_numbers *column, struct settlement *sett
                               examples[CELL_POINT].text));
     else if (is_local)
         add_remark(&settlement->doubtful, column, &column->local,
-                   "may have a decimal mark or a thousands separator, and is stored as text");
+                   "may have a decimal mark or a thousands separator, and is stored as text because of that "
+                   "ambiguity");
     else if (settlement->suggests_commas)
         add_remark(&settlement->doubtful, column, &examples[CELL_AMBIGUOUS],
                    "is read as a decimal number, but its separator may be a thousands separator");

@@ -91,7 +91,7 @@ int model_read_vectors(const char *json, size_t length, struct note *notes, size
     for (; json_reader_item(&reader); found++)
         if (read_vector(&reader, (int64_t)found, notes, count, arena, problem))
             return problem->status;
-    return found == count ? 0 : unreadable("the vector of a text", problem);
+    return found == count ? 0 : unreadable("the vector of a text that was sent for embedding", problem);
 }
 
 /* ---- Asking ---- */

@@ -19,8 +19,8 @@
 #define NESTED_DELETIONS 20
 _Static_assert(2 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_DELETIONS + NESTED_DELETIONS <=
                    OPERATIONS_MAX,
-               "an etcd transaction must fit the head key, a receipt, all changes, and the deletions of "
-               "their embeddings");
+               "etcd's limit on operations per transaction must allow for the head key, the receipt key, "
+               "all note changes, and the deletions of their embeddings");
 
 #define ATTEMPTS_MAX 20 /* from the third on, another client has created or deleted one of the notes since the last */
 

@@ -251,7 +251,10 @@ static int take_message(struct watch *watch, const char *line, size_t length, st
     if (etcd_read_reply(line, length, &message, problem))
         return problem->status;
     if (etcd_get_number(message, "compact_revision"))
-        return problem_set(problem, 410, LOG_FORGOTTEN, "etcd has compacted changes that this server has not seen");
+        return problem_set(
+            problem, 410, LOG_FORGOTTEN,
+            "etcd has compacted changes that this server has not seen, so those changes can no longer be "
+            "read");
     const char *reason = json_get_string(message, "cancel_reason");
     if (json_get_bool(message, "canceled", false))
         return problem_set(problem, 503, "unavailable", "etcd has ended the watch: %s", reason ? reason : "");

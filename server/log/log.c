@@ -101,7 +101,8 @@ int log_is_behind(int64_t needed, int64_t reached, struct problem *problem)
 {
     return problem_set(problem, 503, BEHIND,
                        "this read needs revision %" PRId64 ", and this server has only reached %" PRId64
-                       "; try again. A revision from before a restore may never be reached",
+                       "; try again. If the requested revision is from before a restore from a backup, the server "
+                       "may never reach it",
                        needed, reached);
 }
 

@@ -44,12 +44,12 @@ static int take_gap(const struct reply *reply, const char *code, struct problem 
     if (text_equals(code, LOG_FORGOTTEN))
         return problem_set(problem, 410, LOG_FORGOTTEN,
                            "this replica has missed deletions of notes, and the primary server no longer has a record "
-                           "of them");
+                           "of those deletions");
     if (reply->is_replaced)
         return problem_set(problem, 410, LOG_REPLACED, "the primary's notes were restored from a backup, or discarded");
     return problem_set(problem, 410, "gone",
-                       "the primary server now has a different store of notes, or an earlier state of "
-                       "its store");
+                       "the primary server now has a different store of notes, or has been reset to an earlier "
+                       "state of its store");
 }
 
 static int take_error(const struct reply *reply, struct problem *problem)

@@ -300,8 +300,8 @@ static int read_page(struct json_reader *reader, struct page *page, struct probl
         if (!revision || revision > page->reached.revision)
             return problem_invalid(
                 problem, "changes",
-                "a change in the page has no revision, or a higher revision than the page's own field "
-                "\"revision\"");
+                "a change in the page has no revision, or a higher revision than the field \"revision\" of "
+                "that page of changes");
     }
     return 0;
 }
@@ -320,7 +320,8 @@ static int read_line(const char *line, size_t length, struct batch *batch, struc
     const struct note *note = &batch->changes[batch->count - 1].note;
     if (batch->changes[batch->count - 1].is_embedding)
         return problem_invalid(problem, "embedding",
-                               "only the server creates embeddings; give the memory a \"vector\" instead");
+                               "only the server creates embeddings; to supply your own vector, set the note's field "
+                               "\"vector\" instead");
     for (size_t i = 0; i < batch->count - 1; i++)
         if (!strcmp(batch->changes[i].note.id, note->id) && !strcmp(batch->changes[i].note.space, note->space))
             return problem_invalid(problem, "id", "a transaction may change each note only once");

@@ -140,8 +140,8 @@ static void check_combinations(const struct options *options)
         { options->primary && options->etcd, "--primary and --etcd are mutually exclusive" },
         { !options->primary != !options->primary_token, "--primary and --primary-token must be given together" },
         { is_front && (options_upstream(options) || options->data),
-          "a server with --gateway-for stores no notes, so that option can't be combined with --data, "
-          "--primary or --etcd" },
+          "a server with --gateway-for stores no notes, so --gateway-for can't be combined with "
+          "--data, --primary or --etcd" },
         { options->health_path && !is_front, "--health-path needs --gateway-for" },
         { (options->certificate || options->site_certificate) && !has_gateway, "a certificate needs --gateway" },
         { (options->rate || options->write_rate) && !has_gateway, "--rate and --write-rate need --gateway" },
@@ -155,12 +155,13 @@ static void check_combinations(const struct options *options)
         { options->client_key && !options->client_certificate, "--client-key needs --client-certificate" },
         { !options->worker != !options->worker_token, "--worker and --worker-token must be given together" },
         { options->worker && is_front,
-          "a server with --gateway-for stores no notes, so that option can't be combined with --worker" },
+          "a server with --gateway-for stores no notes, so --gateway-for can't be combined with "
+          "--worker" },
         { options->worker_authority && !(options->gateway && options->worker),
           "--worker-authority needs --gateway and --worker" },
         { ingress->file && (has_gateway || options->data || options->tokens || options_upstream(options) ||
                             options->worker || options->hold_s),
-          "with --ingress the server is only a gateway, so that option can't be combined with options "
+          "with --ingress the server is only a gateway, so --ingress can't be combined with options "
           "for notes, tokens or replicas, or with --gateway" },
         { !ingress->file &&
               (ingress->control || ingress->drain_s != NOT_GIVEN || ingress->drains_on_stop || ingress->proxy_from),

@@ -150,8 +150,9 @@ static void add_hint(struct buffer *result, const struct survey *survey)
         has_cut_feature |= survey->findings[i].has_cut_feature;
     }
     if (has_more)
-        buffer_add(&hint, " To get more results from a source, repeat the call with that source in `source` and the "
-                          "`after` value from its result; if the result has no `after`, use a lower `limit`.");
+        buffer_add(&hint, " To get more results from a source, repeat the call with that source's name in the argument "
+                          "`source`, and pass the `after` value from its result; if the result has no `after`, use a "
+                          "lower `limit`.");
     if (has_cut_feature)
         buffer_add(&hint, " Some properties are truncated. To see more of them, query one source with a lower limit; "
                           "GET /v1/sources/SOURCE/items/ID returns long values in full.");

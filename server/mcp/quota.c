@@ -25,7 +25,8 @@ int quota_take(struct quota *quota, bool is_write, int64_t now_ms, struct proble
                            has_no_write ? "changes" : "requests");
     if (quota->calls && now_ms - quota->begun_ms >= QUOTA_TIME_MS)
         return problem_set(problem, 504, "timeout",
-                           "the batch has used up its %d seconds, so this call was not made: send it again",
+                           "the batch has used up its %d seconds, so this call was not made: send it again in a new "
+                           "request",
                            QUOTA_TIME_MS / 1000);
     quota->calls++;
     quota->writes += is_write;

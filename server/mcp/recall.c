@@ -153,10 +153,10 @@ static const char *why_nothing(const struct recall *recall)
     if (recall->query.offset || paging_goes_on(&recall->query))
         return "There are no further memories. ";
     if (filter_conditions(&recall->query.filter))
-        return "No memory matches. Try fewer filters: datetime and bbox match only memories that have a "
-               "time or a place, and tags must be spelt exactly. A list of tag values requires all of them; "
-               "to match any one, or to compare values, filter the tag with an object that has the operator "
-               "`in`, `ne`, `gte` or `lt`. ";
+        return "No memory matches. Try fewer filters: `datetime` and `bbox` match only memories that have a "
+               "time or a place, and tags must be spelt exactly. A list of tag values matches only memories "
+               "that have all of them; to match any one, or to compare values, filter the tag with an "
+               "object that has the operator `in`, `ne`, `gte` or `lt`. ";
     return recall->query.text ? "No memory matches. Try other words, or omit the query to get the most recently "
                                 "written memories. "
                               : "Nothing has been remembered yet. ";

@@ -56,7 +56,7 @@ static int check_position(struct position *position, struct problem *problem)
 {
     double longitude = position->on[LONGITUDE], latitude = position->on[LATITUDE];
     if (!isfinite(position->on[HEIGHT]))
-        return problem_invalid(problem, NULL, "the position's height is too large");
+        return problem_invalid(problem, NULL, "the position's height (its third coordinate) is too large");
     if (geometry_fit_degrees(&position->on[LONGITUDE], 180) && geometry_fit_degrees(&position->on[LATITUDE], 90))
         return 0;
     if (fabs(longitude) > 360 || fabs(latitude) > 360)

@@ -13,8 +13,9 @@
 #define PERIOD_BYTES_MAX 100
 #define LEAP_SECOND 60
 
-static const char malformed[] = "write it as 2026-05-03T14:00:00Z or 2026-05-03, 2026-05, 2026 or now, or two of these "
-                                "with \"/\" between them and \"..\" for an open end";
+static const char malformed[] =
+    "write it as 2026-05-03T14:00:00Z or 2026-05-03, 2026-05, 2026 or now; for a period, join "
+    "two such times with \"/\", and use \"..\" for an open end";
 
 /* ---- Reading ---- */
 

@@ -181,7 +181,7 @@ static int follow_cursor(struct search *search, struct query query, struct walk 
         return problem_invalid(
             problem, "cursor",
             "the cursor belongs to another search, or has been changed; send the same space and fields "
-            "as in the first request (only `limit` may differ)");
+            "as in the first request of the search (only `limit` may differ)");
 
     const struct period since = { .begins_us = cursor->begun_us + 1, .ends_us = INT64_MAX };
     const struct filter newer = { .created = &since };

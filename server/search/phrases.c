@@ -541,7 +541,8 @@ int phrases_problem(const struct phrases *phrases, struct problem *problem)
 {
     if (phrases->cost <= COST_MAX)
         return database_problem(&phrases->reader->database, problem);
-    return problem_invalid(problem, "query",
-                           "too many notes contain all words of the required phrases, so they can't all be checked; "
-                           "add a filter or a rarer word in quotes, or leave out require_phrases");
+    return problem_invalid(
+        problem, "query",
+        "too many notes contain all words of the required phrases, so they can't all be checked; add "
+        "a filter or a rarer word in quotes, or leave out require_phrases from the request");
 }

@@ -17,7 +17,7 @@
 #define STEMS_REQUIRED_MAX 32
 
 _Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN,
-               "the shortest prefix that a search uses must be long enough for the index to find");
+               "the shortest word prefix that a search uses must be long enough for the index to look it up");
 
 static const enum section_kind word_sections[] = { SECTION_WORDS, SECTION_TAG_WORDS };
 

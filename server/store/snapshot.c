@@ -157,7 +157,7 @@ int store_share(const char *directory, const char *target, struct problem *probl
     if (freeze < 0 && errno == EPROTO)
         return problem_set(problem, 507, "disk_full",
                            "there is not enough disk space for a copy of %s, and the running server's version can make "
-                           "a snapshot only by copying; restart the server, or free some disk space",
+                           "a snapshot only by copying the file; restart the server, or free some disk space",
                            path);
     if (freeze < 0)
         return files_problem(problem, "freeze", path);

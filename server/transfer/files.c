@@ -130,7 +130,7 @@ static int take_member(const struct pax_member *member, void *context, struct pr
         return 0;
 
     if (!*location.path && pass->has_root)
-        return FAIL(problem, "the volume %s is on several nodes, whose files can't be merged", pass->place);
+        return FAIL(problem, "the volume %s is on several nodes, and those nodes' files can't be merged", pass->place);
     pass->has_root |= !*location.path;
 
     if (member->kind != PAX_DIRECTORY)

@@ -54,7 +54,7 @@ static int account_kept(struct transfer *transfer, const char *path, struct prob
         SHORT_TEXT(TEXT_BYTES, "paths to the files in %%d/" WORKLOAD_KEPT "/%.*s", (int)strcspn(path, "/"), path),
         SHORT_TEXT(TEXT_BYTES,
                    "the programs would not see files such as %.200s, so add their path to workload.keep, "
-                   "exactly as the earlier configuration listed it%s",
+                   "exactly as the earlier configuration listed that path%s",
                    path, remedy),
         problem);
 }

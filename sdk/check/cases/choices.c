@@ -15,7 +15,8 @@ static void compare_choices(struct check *check, const char *name, json_object *
             check_fail(check, "prepare",
                        "return the request's `choices` unchanged for existing nodes, because a node whose address "
                        "changes is replaced",
-                       "%s, the %s of %s is %s, but was %s before", when, lasting[i], name, has ? has : "missing", had);
+                       "%s, the field `%s` of node %s is %s, but was %s before", when, lasting[i], name,
+                       has ? has : "missing", had);
     }
 }
 
@@ -35,7 +36,8 @@ static void compare_resource(struct check *check, const struct object *object, j
     json_each_member(json_get(before, "inputs"), name, value) {
         bool replaces = json_has_string(names, name) || !check->plugin->ops.provider.update;
         if (replaces && !json_equal(value, json_get(object->lowered, name)))
-            check_fail(check, "lower", NULL, "%s, the input %s of %s changes, which replaces the resource", when, name,
+            check_fail(check, "lower", NULL,
+                       "%s, the input `%s` of the resource %s changes, so that resource would be replaced", when, name,
                        object->key);
     }
 }

@@ -62,7 +62,7 @@ static void judge_creation(struct rehearsal *rehearsal, const struct attempt *ma
         is_certain &= !error || (!error->effect && !memories_error_retryable(error));
         if (!error && made->answers[i].state == MEMORIES_STATE_ABSENT)
             check_fail(rehearsal->check, "create", "report the reason with host->operation_failed",
-                       "%s, %s is neither created nor refused", when, made->nodes[i]->key);
+                       "%s, the resource %s is neither created nor refused with an error", when, made->nodes[i]->key);
     }
     if (rehearsal_wait(rehearsal) && is_certain)
         model_holds(rehearsal, when);

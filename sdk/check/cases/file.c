@@ -30,8 +30,9 @@ static void compare_description(struct check *check)
                      "the file contains no embedded description, so tools can't show the plugin's configuration "
                      "without running it");
     else if (!json_equal(description, described))
-        check_fail(check, "describe", "return the text of MEMORIES_PLUGIN_DESCRIPTION as the result of describe",
-                   "the description embedded in the file differs from the result of describe");
+        check_fail(check, "describe",
+                   "return the text of MEMORIES_PLUGIN_DESCRIPTION as the result of describe (the plugin's slot)",
+                   "the description embedded in the file differs from the result of describe (the plugin's slot)");
 }
 
 void case_metadata(struct check *check)
@@ -81,7 +82,9 @@ static void check_json_order(struct check *check, const struct elf *elf)
     for (size_t i = 0; i < elf->needed_count; i++) {
         has_jansson = has_jansson || text_begins_with(elf->needed[i], "libjansson.");
         if (has_jansson && text_begins_with(elf->needed[i], "libjson-c."))
-            check_advise(check, NULL, "link json-c before Jansson, and see \"Jansson\" in memories-kit(3)",
+            check_advise(check, NULL,
+                         "list json-c before Jansson in the linker command; see the section \"Jansson\" in "
+                         "memories-kit(3)",
                          "the plugin is linked with Jansson before json-c, so calls to json-c's json_object_get run "
                          "Jansson's function instead");
     }

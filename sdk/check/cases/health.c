@@ -273,8 +273,8 @@ static void try_action(struct scene *scene, const char *name, bool changes, cons
         if (answer)
             check_step_answer(check, "act", answer, state);
         if (done && changes && probe_counts().failed_requests)
-            check_fail(check, "act", "check the result of each request and command", "%s is reported as done while %s",
-                       name, probe_http_text(way));
+            check_fail(check, "act", "check the result of each request and command",
+                       "the action %s is reported as done while %s", name, probe_http_text(way));
         if (resumed && done != was_done)
             check_fail(check, "act", "make each step repeatable, because the core may request any step again",
                        "the action %s returns different results when the same step is repeated", name);

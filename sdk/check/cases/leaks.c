@@ -80,7 +80,7 @@ static void repeat(struct exercise exercise)
     }
     if (files > 0)
         check_fail(check, exercise.slot, "close the file descriptors on every code path",
-                   "each %s leaves file descriptors open: %lld", exercise.what, (long long)files);
+                   "each %s leaves file descriptors open: %lld per call", exercise.what, (long long)files);
     else
         check_fail(check, exercise.slot, "free the memory on every code path, or use host->allocate",
                    "the heap grows by about %lld bytes with each %s", (long long)bytes, exercise.what);

@@ -59,7 +59,7 @@ static void advise_on_unknown_addresses(struct check *check, json_object *choice
                      "name the resource that gets the address as the node's `" ADDRESS_RESOURCE
                      "` (documents.md), or write a machine driver (drivers.md)",
                      "the address of %s is null after `prepare`, so neither a cluster nor a service that uses the "
-                     "address placeholder %%a can be planned",
+                     "address placeholder %%a can be planned: both need node addresses in advance",
                      name);
         return;
     }

@@ -135,12 +135,13 @@ static void look_inside(struct rehearsal *rehearsal, const struct object *node)
         usleep(LOOK_AGAIN_US);
     const char *report = output.length ? output.data : "";
     if (text_begins_with(report, "wrong: "))
-        check_fail(check, "create", NULL, "the test on the node reports that the following is %.*s",
+        check_fail(check, "create", NULL,
+                   "the test script on the node found a problem, and reports that the following is %.*s",
                    (int)strcspn(report, "\n"), report);
     else if (result.end == CHILD_LATE)
         check_fail(check, "create",
-                   "with `restart: always`, a service must be restarted after exit code 0, and the slot `enter` "
-                   "must forward standard input",
+                   "with `restart: always`, a service must be restarted even after exit code 0, and the slot "
+                   "`enter` must forward standard input to the command on the node",
                    "the test service on the node wrote no report to its data directory %%d, or the slot `enter` "
                    "can't read that report");
     else if (result.code != 7 || strcmp(report, AWKWARD))
@@ -163,7 +164,9 @@ static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
             lost = text_after(*mark, "mark_of_");
     }
     if (found && lost)
-        check_fail(check, "lower", NULL, "the `%s` of a node's bootstrap do not appear in the inputs of any resource",
+        check_fail(check, "lower", NULL,
+                   "the entries in the field `%s` of a node's bootstrap do not appear in the inputs of any "
+                   "resource",
                    lost);
     else if (!probe_counts().secrets && !found && watch_is_self_contained())
         check_not_applicable(check, "the provider ignores each node's `bootstrap`, so its machines run nothing");

@@ -29,7 +29,7 @@ static void check_private_address(struct check *check, struct rehearsal *rehears
         check_advise(check, "create", "return the output `private_address`, which other nodes use to reach this node",
                      "%s has no output private_address", object->key);
     else if (chosen && strcmp(chosen, has))
-        check_fail(check, "create", "return each result under the index of its own operation",
+        check_fail(check, "create", "return each result under the index of its own operation in the batch",
                    "%s has the private address %s, but the slot `prepare` chose %s", object->key, has, chosen);
 }
 
@@ -48,7 +48,7 @@ static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
             check_advise(check, "create", "return the output `instance_id`, which `memories show` prints",
                          "%s has no output instance_id", object->key);
         else if (json_get(seen, id))
-            check_fail(check, "create", "return each result under the index of its own operation",
+            check_fail(check, "create", "return each result under the index of its own operation in the batch",
                        "%s and %s have the same instance_id %s", json_get_string(seen, id), object->key, id);
         else
             json_set_string(seen, id, object->key);
@@ -112,9 +112,10 @@ static void count_objects(struct rehearsal *rehearsal, const char *when)
     AUTO_JSON json_object *found = rehearsal_discover(rehearsal, rehearsal->deployment, &count);
     if (found && count != rehearsal->count)
         check_fail(rehearsal->check, count > rehearsal->count ? "create" : "discover",
-                   count > rehearsal->count ? "the same token must never create two objects"
-                                            : "tag each object with its deployment and key in the call that creates it",
-                   "%zu objects are found %s, expected %zu", count, when, rehearsal->count);
+                   count > rehearsal->count
+                       ? "two `create` operations with the same token must never create two objects"
+                       : "tag each object with its deployment and key in the call that creates it",
+                   "%zu objects are found %s, expected %zu objects", count, when, rehearsal->count);
 }
 
 static void create_once_more(struct rehearsal *rehearsal, json_object *before, const char *when)

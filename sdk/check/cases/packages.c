@@ -46,9 +46,10 @@ static bool is_lowered(struct specimen *specimen)
         return true;
     if (nodes_carry(resources, "mark_of_services"))
         return check_fail(check, "lower",
-                          "install the bootstrap's `packages`, or refuse a node on which their `commands` are missing",
-                          "the provider ignores the bootstrap's `packages`: they change no resource, and a missing "
-                          "package is not refused");
+                          "install the bootstrap's `packages` on the node, or refuse a node on which the `commands` of "
+                          "those packages are missing",
+                          "the provider ignores the bootstrap's `packages`: listing a package changes no resource, and "
+                          "a node that lacks the package is not refused");
 
     check_not_applicable(check, "the provider does not put the nodes' `bootstrap` into the inputs of its resources");
     return false;

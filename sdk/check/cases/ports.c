@@ -93,8 +93,8 @@ void case_forwarding(struct check *check)
         check_not_applicable(check, "this computer has no direct route to the node");
     else if (!opens_in_time(address))
         check_fail(check, "create",
-                   "forward each port in the bootstrap's `ports` from the node's output `address` to its "
-                   "private address (%a), and open these ports according to the firewall rules",
+                   "forward each port listed in the bootstrap's `ports` from the node's output `address` to its "
+                   "private address (placeholder %a), and open these ports according to the firewall rules",
                    "a service listens on the node's address (%%a), but its port " OPEN_PORT
                    " can't be reached at the node's output `address` %s",
                    address);
@@ -137,8 +137,8 @@ static bool change_has_effect(struct specimen *specimen, const char *member, con
     if (!json_equal(before, after))
         return true;
     return check_fail(check, "lower",
-                      "put the firewall rules into inputs that are not `creation_only`, or set `enforces_firewall` "
-                      "to false",
+                      "put the firewall rules into resource inputs that are not marked `creation_only`, or set "
+                      "`enforces_firewall` to false",
                       "the plugin declares `enforces_firewall`, but a change of a rule's `%s` changes no resource",
                       member);
 }

@@ -51,7 +51,8 @@ static void check_series(struct rehearsal *rehearsal, const char *metric, json_o
         int64_t last_ms = -1;
         if (!json_find(resources, "node", json_get_string(series, "node")) || !points)
             check_fail(check, "metrics", "{\"node\": NAME, \"points\": [{\"timestamp_ms\", \"value\"}]}",
-                       "entry %zu of %s has no data points, or belongs to no node of the deployment", i, metric);
+                       "entry %zu of the metric %s has no data points, or belongs to no node of the deployment", i,
+                       metric);
         json_each_while(points, point, !check->failed)
             check_point(check, metric, point, request, &last_ms);
     }

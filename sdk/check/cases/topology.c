@@ -113,7 +113,8 @@ static void check_promises(struct check *check, json_object *spec)
     }
     if (json_get(spec, "scaling") && !check->plugin->ops.topology.release)
         check_fail(check, "plan", "implement the slot `release`; it may simply return `done` as true at once",
-                   "a spec with `scaling` requires the slot `release`, even to add nodes");
+                   "the spec has the field `scaling`, so the plugin must implement the slot `release`, even if "
+                   "nodes are only added");
 }
 
 static void plan_for(struct check *check, const char *name)

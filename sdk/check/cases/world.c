@@ -68,7 +68,7 @@ void case_life(struct check *check)
 /* ---- names ------------------------------------------------------------------------------------------------------- */
 
 #define LONG_NAME(end) "a-node-whose-name-is-as-long-as-a-spec-allows-and-ends-with-no" end
-_Static_assert(sizeof LONG_NAME("1") == 64, "the longest name of a node");
+_Static_assert(sizeof LONG_NAME("1") == 64, "LONG_NAME must be as long as the longest name of a node");
 
 static void live_side_by_side(struct check *check, const char *id, const char *other_id)
 {
@@ -157,7 +157,7 @@ static void find_by_token(struct rehearsal *rehearsal, struct object *object)
     if (rehearsal_batch(rehearsal, &(struct batch_request){ .slot = "read", .power_on = true }, &object, 1, &answer) &&
         !model_same_machine(object->outputs, answer.outputs))
         check_fail(rehearsal->check, "read",
-                   "create a separate object for each token, even if the resource key is the same",
+                   "create a separate object for each creation token, even if the resource key is the same",
                    "when two machines exist for the key %s, `read` with one machine's token does not return "
                    "that machine",
                    object->key);

@@ -39,8 +39,8 @@ static bool judge_proof(struct check *check, json_object *labels)
         return judge_label(check, labels, "memories-proof", "");
     if (strlen(proof) != PROOF_DIGITS || proof[strspn(proof, "0123456789abcdef")])
         return check_fail(check, "list", LABELS_HINT,
-                          "the label memories-proof was set to %d hexadecimal digits, but the function `list` returns "
-                          "it as \"%s\"",
+                          "the label memories-proof was set to %d hexadecimal digits, but the function `list` "
+                          "returns it as \"%s\"",
                           PROOF_DIGITS, proof);
     return true;
 }
@@ -66,7 +66,7 @@ static void judge_discovery(struct fleet *fleet)
     if (found && count != fleet->rehearsal.count)
         check_fail(fleet->check, "list", "the function `list` must return the same machines each time",
                    "without stored state, only the driver's `list` is used to find machines, and it finds %zu "
-                   "of %zu",
+                   "of %zu existing machines",
                    count, fleet->rehearsal.count);
 }
 
@@ -112,7 +112,8 @@ static void fail_last_page(struct fleet *fleet)
         check_fail(fleet->check, "list",
                    "`list` must fail if any page fails, because a machine that is missing from the list is "
                    "treated as deleted",
-                   "when its last request gets HTTP status 500, `list` succeeds with %zu of %zu machines",
+                   "when its last request gets HTTP status 500, `list` succeeds with %zu of %zu machines "
+                   "instead of reporting the failure",
                    json_count(machines), fleet->rehearsal.count);
 }
 
@@ -146,8 +147,8 @@ void case_driver_lag(struct check *check)
         return;
 
     check_fail(check, "list",
-               "`list` must return machines in every state; if the service lists new machines late, raise "
-               "`consistent_after_s`, so that a lost response can't cause a duplicate order",
+               "`list` must return machines in every state; if the hosting service is slow to list new "
+               "machines, raise `consistent_after_s`, so that a machine is not ordered twice",
                "`list` still omits a new machine %.1f s after `create`, although `consistent_after_s` is "
                "%lld",
                (double)fleet.unlisted_ms / 1000, (long long)driver_lag_ms(check) / 1000);

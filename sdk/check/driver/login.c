@@ -36,7 +36,8 @@ void case_driver_login(struct check *check)
         check_fail(check, "create",
                    "the function `create` must choose an image that generates its SSH host keys at the first "
                    "boot",
-                   "two machines have the same host key, so the key can't identify which machine has an address");
+                   "two machines have the same host key, so the key can't identify which machine an SSH login "
+                   "has reached");
     else if (!is_met_with(&fleet, host_key))
         check_fail(check, "create",
                    "the function `create` must choose an image whose sshd uses and keeps the host keys in "

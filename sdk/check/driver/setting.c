@@ -26,16 +26,16 @@ static const struct substitute {
     const char *name;
     const char *reason;
 } substitutes[] = {
-    { "create", "for a machine driver, see the case driver-create" },
-    { "create-again", "for a machine driver, see the case driver-lost" },
-    { "found-again", "for a machine driver, see the case driver-lost" },
-    { "power", "for a machine driver, see the case driver-power" },
-    { "destroy", "for a machine driver, see the case driver-delete" },
-    { "discover", "for a machine driver, see the case driver-create" },
-    { "apart", "for a machine driver, see the case driver-delete" },
-    { "names", "for a machine driver, see the case driver-create" },
-    { "large-batch", "for a machine driver, see the case driver-pages" },
-    { "outage", "for a machine driver, see the case driver-outage" },
+    { "create", "for a machine driver, see the case driver-create, which replaces this test case" },
+    { "create-again", "for a machine driver, see the case driver-lost, which replaces this test case" },
+    { "found-again", "for a machine driver, see the case driver-lost, which replaces this test case" },
+    { "power", "for a machine driver, see the case driver-power, which replaces this test case" },
+    { "destroy", "for a machine driver, see the case driver-delete, which replaces this test case" },
+    { "discover", "for a machine driver, see the case driver-create, which replaces this test case" },
+    { "apart", "for a machine driver, see the case driver-delete, which replaces this test case" },
+    { "names", "for a machine driver, see the case driver-create, which replaces this test case" },
+    { "large-batch", "for a machine driver, see the case driver-pages, which replaces this test case" },
+    { "outage", "for a machine driver, see the case driver-outage, which replaces this test case" },
 };
 
 bool driver_is(const struct plugin *plugin)

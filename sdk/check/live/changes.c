@@ -67,10 +67,10 @@ void live_deploy(struct live *live)
     memories_config_free(config);
     reach_endpoints(live, deployment);
     const char *problem =
-        live_did(live, "with the spec's firewall enforced, deploy", deployment) ? live_write(live) : NULL;
+        live_did(live, "with the spec's firewall enforced, the command `deploy`", deployment) ? live_write(live) : NULL;
     if (problem)
         check_fail(check, "converge",
-                   "make `converge` report done only when clients can be served, or fix the test commands "
+                   "make `converge` report `done` only when clients can be served, or fix the test commands "
                    "(--write, --read) or the `environment` that they use",
                    "deploy has finished, but %s", problem);
     if (live_works(live, "after deploy"))
@@ -140,8 +140,8 @@ static void expect_size(struct live *live, const struct memories_group_size *siz
     json_object *group = json_get(json_get(json_get(live->scene.spec, "scaling"), "groups"), size->group);
     if (count != size->count || count != json_get_int(group, "count", 0))
         check_fail(live->check, "plan",
-                   "each group in `scaling` must be named after a node role, and its `config` must name the "
-                   "configuration key that sets its `count`",
+                   "name each group in the spec's `scaling` after a node role, and set the group's field "
+                   "`config` to the configuration key that controls the group's node count",
                    "%u nodes of the group %s were requested, but the spec has %u such nodes, and the group's "
                    "`count` is %d",
                    size->count, size->group, count, (int)json_get_int(group, "count", 0));
@@ -209,7 +209,9 @@ void live_actions(struct live *live)
 {
     json_object *description = live->check->plugin->description;
     json_object *listed = json_get(json_get(description, "live_check"), "actions");
-    check_not_applicable(live->check, "the topology has no read-only action, and `live_check` lists no action");
+    check_not_applicable(live->check,
+                         "the topology has no read-only action, and the field `live_check` of its description lists "
+                         "no action to test");
     json_each_member(json_get(description, "actions"), name, action) {
         json_object *arguments = json_get(listed, name);
         bool only_reads =

@@ -67,8 +67,8 @@ void live_mark(struct live *live)
                    "plugin's description");
     else if (!has_data)
         check_fail(live->check, "plan",
-                   "declare `data` on the nodes that store data; otherwise such a node is replaced without a "
-                   "warning",
+                   "declare the field `data` on the nodes that store data; otherwise such a node is replaced "
+                   "without a warning",
                    "the deployment stores the check's test values, so at least one node in the spec must "
                    "declare `data`");
     else if (json_get(live_current_copy(live), "revision"))
@@ -110,9 +110,12 @@ static void disturb_backups(struct live *live)
                        "if a node does not respond, take the backup from another node that has a copy of the data",
                        "the backup fails although %s is the only node that does not respond", name);
         if (bytes < whole / 2)
-            check_fail(
-                live->check, "backup", "check each result, because an incomplete backup would replace a good backup",
-                "while %s, the backup succeeds with %zu of %zu bytes", probe_http_text(probe.http), bytes, whole);
+            check_fail(live->check, "backup",
+                       "check the result of each request and command, because an incomplete backup would replace a "
+                       "good backup",
+                       "while %s, the backup succeeds with %zu of %zu bytes, so an incomplete backup is reported as "
+                       "a success",
+                       probe_http_text(probe.http), bytes, whole);
     }
     probe = (struct probe){ .is_live = true };
 }
@@ -176,7 +179,7 @@ void live_backup(struct live *live)
         live->check->failed ? NULL : memories_config_load_backup(live->context, file, &live->error);
     bool is_named = config && !memories_config_set_name(config, COPY_NAME, &live->error);
     live->id = COPY_NAME;
-    if (live_did(live, "with new tokens and certificates, deploy --from",
+    if (live_did(live, "with new tokens and certificates, the command `deploy --from`",
                  is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
         live_works(live, "in a new deployment that was created from the backup"))
         live_delete(live);
@@ -212,7 +215,8 @@ static bool wipe(struct live *live)
                                        ? text_format("%s%s", directory, place + strlen("%d"))
                                        : NULL;
             if (!path || directory_remove(path, NULL) || (text_equals(place, "%d") && mkdir(path, 0755))) {
-                check_skip(live->check, "the check can't remove %s of %s", place, json_get_string(node, "name"));
+                check_skip(live->check, "the check can't remove the data path %s of node %s", place,
+                           json_get_string(node, "name"));
                 return false;
             }
         }
@@ -238,7 +242,7 @@ static bool start_empty(struct live *live)
     memories_deployment_free(memories_start(live->context, live->id, 0, &live->error));
     if (memories_error_code(live->error) != MEMORIES_INTERNAL && memories_error_code(live->error) != MEMORIES_TIMEOUT)
         memories_error_free(STEAL(live->error));
-    if (!live_did(live, "after all nodes have lost their data, start", NULL) ||
+    if (!live_did(live, "after all nodes have lost their data, the command `start`", NULL) ||
         !live_await(live, loss_is_told, "after all nodes have lost their data"))
         return false;
     if (json_get(live_current_copy(live), "lineage"))
@@ -264,7 +268,7 @@ void live_loss(struct live *live)
         !start_empty(live))
         return;
     *live->mark = '\0';
-    if (live_did(live, "heal --allow-data-loss, in which converge gets `given_up`,",
+    if (live_did(live, "the command `heal --allow-data-loss`, which passes `given_up` to the slot `converge`,",
                  memories_heal(live->context, live->id, NULL, MEMORIES_ALLOW_DATA_LOSS, &live->error)) &&
         live_works(live, "after the data loss was accepted with --allow-data-loss") &&
         json_says(live_current_copy(live), "lineage", json_get_string(former, "lineage")))

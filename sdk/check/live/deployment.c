@@ -85,8 +85,8 @@ bool live_did(struct live *live, const char *what, memories_deployment *result)
             if (json_object_object_get_ex(copy, "lineage", NULL) && !json_get(copy, "lineage") &&
                 !json_get(copy, "backup_only"))
                 check_fail(live->check, "converge",
-                           "wait until every node has its copy of the data; otherwise the next batch of a rolling "
-                           "change may remove the last copy",
+                           "wait until every node has its copy of the data; otherwise, replacing the next batch of "
+                           "nodes may remove the last copy",
                            "%s has finished, but %s has no copy of %s yet", what, json_get_string(copy, "node"), name);
     }
     return succeeded(live, what);
@@ -151,7 +151,7 @@ const char *live_look(struct live *live)
     json_object *request = session ? session_refreshed_request(session, "status", &error) : NULL;
     if (!request) {
         session_free(session);
-        return live_say(live, "the nodes can't be read: %s", memories_error_message(error));
+        return live_say(live, "the state of the deployment's nodes can't be read: %s", memories_error_message(error));
     }
     session_free(live->session);
     json_object_put(live->scene.real);

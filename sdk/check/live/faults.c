@@ -39,7 +39,7 @@ static pid_t find_supervisor(struct live *live)
     snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/../control.sock", data);
     if (connect(fd, (struct sockaddr *)&address, sizeof address) ||
         getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){ sizeof peer }) || peer.pid <= 1) {
-        check_fail(live->check, NULL, NULL, "the check can't find the supervisor of %s", live->node);
+        check_fail(live->check, NULL, NULL, "the check can't find the supervisor process of node %s", live->node);
         return 0;
     }
     return peer.pid;
@@ -202,6 +202,6 @@ void live_replace(struct live *live)
     check_not_applicable(
         live->check, replaced
                          ? NULL
-                         : "the check could not replace any node: none can be removed, or none has data that is known "
-                           "to be on other nodes too");
+                         : "the check could not replace any node: either none can be removed, or no node has data that "
+                           "is known to have a copy on another node");
 }

@@ -177,8 +177,8 @@ void live_expect_no_change(struct live *live, const char *slot, json_object *req
             return;
     }
     bool is_harmless = !live_read(live) && text_is_same(marks, live->marks);
-    (is_harmless ? check_advise
-                 : check_fail)(live->check, slot, NULL,
-                               "this slot should change no data in this situation, but each call changes the data's "
-                               "revision");
+    (is_harmless ? check_advise : check_fail)(
+        live->check, slot, NULL,
+        "the slot that was called should change no data in this situation, but each call changes the "
+        "data's revision");
 }

@@ -138,7 +138,7 @@ void watch_error(const struct memories_call *call, const struct memories_error_d
     if (!detail || !MEMORIES_HAS(detail, memories_error_detail, hint))
         return;
     watch_text(call, "the message of an error", detail->message);
-    watch_text(call, "the `where` of an error", detail->where);
+    watch_text(call, "the field `where` of an error", detail->where);
     watch_text(call, "the cause of an error", detail->cause);
     watch_text(call, "the request id of an error", detail->request_id);
     watch_text(call, "the hint of an error", detail->hint);
@@ -224,7 +224,8 @@ void watch_round(const struct memories_call *call)
     json_object_put(STEAL(visit.round_failures));
     if (is_pure(call))
         report(call, RULE_PURE,
-               "send requests in the slot `prepare`, and store the results in the `choices` that it returns",
+               "send requests only in the slot `prepare`, and pass their results to later slots in the "
+               "field `choices` of the result of `prepare`",
                "the plugin sent requests or ran commands in a slot that must have no side effects");
     watch_step(watched->cancel);
 }
@@ -291,13 +292,15 @@ bool watch_pause(const char *function, int64_t ms)
     if (visit.follows) {
         if (ms > FOLLOW_PAUSE_MS_MAX)
             report(visit.call, RULE_CANCELLATION, "use shorter pauses, and call host->cancelled between them",
-                   "the plugin can't be cancelled for %lld ms, while it waits in %s", (long long)ms, function);
+                   "the plugin can't be cancelled for %lld ms, while it waits in the function %s", (long long)ms,
+                   function);
         watch_step(atomic_exchange(&watched->cancel, 1));
         return true;
     }
     if (ms <= PROCESS_PAUSE_MS_MAX && has_started_processes())
         return false;
-    report(visit.call, RULE_WAITING, waiting_hint, "the plugin waits in %s while no request is in progress", function);
+    report(visit.call, RULE_WAITING, waiting_hint,
+           "the plugin waits in %s while no request is in progress, instead of returning to its caller", function);
     if (++visit.steps == STEPS_MAX)
         abandon_case();
     return true;

@@ -90,7 +90,8 @@ static int32_t join(struct cluster *cluster, const struct cluster_check *check, 
 static int32_t fail_on_difference(const struct cluster *cluster, const char *difference)
 {
     return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, "config.node_specs",
-                       "remove the member that is not in the configuration with etcdctl, or deploy a second cluster",
+                       "use etcdctl to remove the member that is not in the configuration, or deploy a second "
+                       "cluster",
                        "the members of the running cluster differ from the configuration: %s", difference);
 }
 

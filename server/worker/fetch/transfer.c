@@ -192,8 +192,8 @@ static void explain(struct transfer *transfer, CURLcode code)
                     url, transfer->refused_address);
     else if (code == CURLE_PEER_FAILED_VERIFICATION)
         problem_set(problem, 502, "unreachable",
-                    "%s is not trusted: %s; if it uses a private certificate authority, set `authority` to that CA "
-                    "certificate",
+                    "%s is not trusted: %s; if the server uses a private certificate authority, set `authority` "
+                    "to that CA certificate",
                     url, reason);
     else if (code == CURLE_OPERATION_TIMEDOUT)
         problem_set(problem, 504, "timeout", "%s does not respond: %s; try again later", url, reason);

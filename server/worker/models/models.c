@@ -147,7 +147,7 @@ static int check_mark(struct request *request, const struct json_member *member,
         return 0;
     problem_set(&request->problem, 409, "model_changed",
                 "the model \"%s\" now produces vectors with the identifier \"%s\", which differs from the "
-                "one in the request; read /v1/models again",
+                "one in the request; read /v1/models again to get the current identifier",
                 model->name, mark.data);
     return problem_within(&request->problem, "vectors");
 }

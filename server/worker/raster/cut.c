@@ -312,7 +312,7 @@ static int add_tiles(struct cut *cut, const struct sheet *sheet, struct problem 
             return problem_set(
                 problem, 400, "window_too_large",
                 "the area's outline spreads over more than 2 million pixels of the satellite scene; request "
-                "a smaller area, or a picture");
+                "a smaller area, or a picture instead of a measurement");
         if (area_of(part))
             cut->parts[cut->part_count++] = part;
         for (int row = part.row; row < part.row + part.height; row++, cut->count += (size_t)part.width)

@@ -55,7 +55,7 @@ int raster_measure(const struct reading *reading, struct statistics *statistics,
     summarize(&scene, &cut, statistics);
     if (!isfinite(statistics->deviation))
         return problem_set(problem, 502, "bad_source",
-                           "the satellite scene has pixel values too large to add up; if they represent missing "
-                           "data, set `nodata`");
+                           "the satellite scene has pixel values too large to add up; if they represent missing data, "
+                           "set `nodata` to that value in the source's configuration");
     return 0;
 }

@@ -51,7 +51,7 @@ static int explain_refusal(const struct paging *paging, int http_status, struct 
     struct word words = span_word(span_either(span_member(reply, "description"), span_member(reply, "detail")));
     const char *advice = http_status == 429 || http_status >= 500 ? "try again later"
                          : http_status == 401 || http_status == 403
-                             ? "only catalogues without a login can be used"
+                             ? "only catalogues without a login can be used as a source"
                              : "check `url` and `collection` in the source's configuration";
     return problem_set(problem, 502, "catalogue_failed", "the catalogue %s responded with status %d%s%s; %s",
                        url_shown(paging->url.data).text, http_status, *words.text ? ": " : "", words.text, advice);

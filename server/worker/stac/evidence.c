@@ -129,13 +129,13 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
         buffer_printf(&list, ",\"the scene covers only a part of the %s\"", place);
     if (statistics->is_of_touched)
         buffer_add(&list, ",\"no pixel has its centre in the outline, so the value is computed from the pixels that "
-                          "the outline touches, which include its surroundings\"");
+                          "the outline touches, which also cover ground outside of the outline\"");
     if (has_negative_offset(sample) && statistics->negative * 100 > statistics->clear * NEGATIVE_PERCENT_MAX)
         buffer_printf(&list,
                       ",\"%" PRId64
                       "%% of the clear pixels are negative in a band. Unless the area is dark water, the files "
-                      "already include the offset, so it was applied twice: set offset: 0 in the source's "
-                      "configuration\"",
+                      "already include the pixel value offset, so it was applied twice: set offset: 0 in the "
+                      "source's configuration\"",
                       statistics->negative * 100 / statistics->clear);
     else if (has_negative_offset(sample) && sample->scene->offset_flag == OFFSET_NOT_APPLIED &&
              isnan(sample->source->recipe.offset))
@@ -144,7 +144,7 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
                           "the result with neighbouring scenes\"");
     if (is_out_of_range(sample))
         buffer_add(&list, ",\"some pixels have a computed value outside of -1 to 1, because one of their bands is "
-                          "negative; they can distort the mean: see `minimum` and `maximum`\"");
+                          "negative; these pixels can distort the mean: see `minimum` and `maximum`\"");
     answer->failed |= list.failed;
     if (list.length)
         buffer_printf(answer, ",\"warnings\":[%s]", list.data + 1);

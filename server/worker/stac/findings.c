@@ -201,7 +201,7 @@ static int stop_early(struct gathering *gathering, struct problem *problem)
     if (!can_stop_early(gathering))
         return problem_set(problem, 502, "too_many_items",
                            "the catalogue %s does not sort or filter its items as requested, and has more items than "
-                           "one request can read (%zu were read); use a smaller bbox or a shorter datetime",
+                           "one request can read (%zu were read); use a smaller bbox or a shorter datetime range",
                            url_shown(gathering->source->catalogue.url).text, gathering->item_count);
     while (findings->count && findings->scenes[findings->count - 1].time_us <= gathering->last_time_us)
         findings->count--;

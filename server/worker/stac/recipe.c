@@ -153,7 +153,7 @@ static int read_numbers(json_object *entry, struct recipe *recipe, struct proble
         return problem->status;
     if (recipe->scale == 0)
         return problem_invalid(problem, "scale",
-                               "a scale of 0 would make all pixels equal; use 1 to leave them unchanged");
+                               "a scale of 0 would make all pixels equal; use 1 to leave the pixel values unchanged");
     if (recipe->cloud_cover_max < 0 || recipe->cloud_cover_max > 100)
         return problem_invalid(problem, "cloud_cover_max", "give a percentage from 0 to 100");
     if (timeout_s < 1 || timeout_s * MS_PER_S > SOURCE_TIMEOUT_MS)

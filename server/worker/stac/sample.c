@@ -89,8 +89,8 @@ static int explain_failure(struct sample *sample)
         if (sample->scene->assets[bands[i]].other_type)
             return problem_set(
                 &sample->problem, 502, "unsupported_asset",
-                "the band \"%.60s\" of the scene %.100s is of the type %s, and only GeoTIFF is read; use "
-                "a collection of cloud-optimised GeoTIFFs",
+                "the band \"%.60s\" of the scene %.100s is of the type %s, but only GeoTIFF files can be "
+                "read; use a collection of cloud-optimised GeoTIFFs",
                 sample->source->recipe.bands[bands[i]], sample->scene->id, sample->scene->assets[bands[i]].other_type);
     return sample->problem.status;
 }

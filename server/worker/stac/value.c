@@ -249,7 +249,7 @@ int stac_answer_value(struct stac_source *source, struct request *request, const
         return answer_series(request, source, &order, &findings, samples, count);
     if (!count)
         return problem_set(&request->problem, 404, "not_found",
-                           "no scene of %.60s was found for this place and time; try %s datetime",
+                           "no scene of %.60s was found for this place and time; try %s datetime in the request",
                            source->recipe.collection, findings.has_more ? "an earlier" : "another");
     if (sample_draw(samples, (int)order.size, &request->answer))
         return fail_with(request, samples);

@@ -179,7 +179,9 @@ int download_check(struct download *download, struct problem *problem)
     if (!last.status)
         return 0;
     return problem_set(problem, last.status, last.code,
-                       "an older copy is served, since the refresh of the source's file has failed: %s", last.message);
+                       "an older copy is served instead of the current data, since the refresh of the source's file "
+                       "has failed: %s",
+                       last.message);
 }
 
 /* ---- Opening ---- */

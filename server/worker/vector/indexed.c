@@ -165,7 +165,9 @@ static int offer_filtered(struct visit *visit, struct problem *problem)
         if (!feature)
             return status;
         if (OGR_F_GetFID(feature) <= previous_id)
-            return FAIL(problem, "the layer is a database view whose ids are not in order; save it as a table");
+            return FAIL(problem,
+                        "the layer is a database view whose ids are not in order; save it as a table in the source's "
+                        "file");
         previous_id = OGR_F_GetFID(feature);
         if (offer(visit, feature, problem))
             return problem->status;

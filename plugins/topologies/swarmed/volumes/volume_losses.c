@@ -141,11 +141,11 @@ static int add_loss(struct comparison *comparison, json_object *former, const ch
     json_object *successor = find_successor(comparison, former, volume), *loss = json_add_new_object(comparison->found);
     bool stays = json_find(json_get_array(comparison->wanted, "services"), "name", name_of(former));
     const char *reason =
-        successor
-            ? plugin_format(call,
-                            "service %s is not bound to the node of its volume %s, and would get an empty volume on "
-                            "another node",
-                            name_of(successor), volume)
+        successor ? plugin_format(
+                        call,
+                        "service %s is not bound to the node of its volume %s, and would get an empty volume if the "
+                        "service started on another node",
+                        name_of(successor), volume)
         : stays ? plugin_format(call, "service %s no longer has its volume %s", name_of(former), volume)
                 : plugin_format(call, "service %s is removed, and no other service uses its volume %s", name_of(former),
                                 volume);
