@@ -143,7 +143,7 @@ static int32_t check_name(const struct postgres *cluster, json_object *user, enu
         return plugin_fail(call, MEMORIES_CONFLICT, NULL,
                            "to share that database, name it explicitly; otherwise choose another database name: "
                            "uses: [{name: …, database: NAME}]",
-                           "the application %s already uses the database %s", other, name);
+                           "%s already uses the database %s", other, name);
 
     if (cluster->has_accounts || text_equals(name, COMMON_DATABASE))
         return MEMORIES_OK;

@@ -293,9 +293,7 @@ void case_pure(struct check *check)
     change_the_world();
     isolate_end_unused(check->plugin); /* the next process of a program inherits the changes */
     AUTO_JSON json_object *elsewhere = ask_pure(check, &scene);
-    compare_answers(check, first, elsewhere,
-                    "when it was repeated at another time, in another directory and with other environment "
-                    "variables");
+    compare_answers(check, first, elsewhere, "at another time, in another directory and with another environment");
     purity_shift_clock(0);
     mallopt(M_ARENA_MAX, 1); /* for further arenas, malloc reads files */
     pthread_t thread;

@@ -112,8 +112,7 @@ static void fail_last_page(struct fleet *fleet)
         check_fail(fleet->check, "list",
                    "`list` must fail if any page fails, because a machine that is missing from the list is "
                    "treated as deleted",
-                   "when its last request gets HTTP status 500, `list` succeeds with %zu of %zu machines "
-                   "instead of reporting the failure",
+                   "when its last request gets HTTP status 500, `list` succeeds with %zu of %zu machines",
                    json_count(machines), fleet->rehearsal.count);
 }
 

@@ -42,8 +42,8 @@ int32_t credentials_from_role(const struct credential_search *search, const stru
 {
     const char *role = credential_setting(search, "role_arn"), *mfa = credential_setting(search, "mfa_serial");
     const char *name = session_name(search, credential_setting(search, "role_session_name"));
-    const char *what = plugin_format(search->call, "role %s (profile %s), assumed with the credentials from %s", role,
-                                     search->profile, source->source);
+    const char *what =
+        plugin_format(search->call, "role %s (profile %s), assumed with %s", role, search->profile, source->source);
     if (mfa)
         return plugin_fail(search->call, MEMORIES_UNSUPPORTED,
                            plugin_format(search->call, "profile %s", search->profile),

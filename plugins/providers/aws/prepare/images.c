@@ -187,8 +187,7 @@ static void take_found(struct preparation *preparation, const char *architecture
     json_object *recorded = image_of_earlier(preparation, architecture);
     if (image_is_missed(preparation, recorded) && !text_equals(id_of(recorded), id_of(image)))
         preparation_note(preparation, "image",
-                         "the image %s is no longer available: new %s nodes use %s, and existing nodes keep their "
-                         "image",
+                         "%s is no longer available: new %s nodes use %s, and existing nodes keep their image",
                          id_of(recorded), architecture, id_of(image));
     preparation->failed |= json_set(json_get_object(preparation->choices, "images"), architecture, json_ref(image));
 }

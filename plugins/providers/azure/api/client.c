@@ -126,8 +126,7 @@ static void register_provider(struct memories_call *call, const struct azure_set
     if (request.path && !rest_exchange(call, &azure_api, setting, &request, 1, &answer) && !answer.error.code) {
         reply->error.code = MEMORIES_THROTTLED; /* it will be registered within minutes, so the core goes on trying */
         reply->error.retry_after_ms = REGISTERING_MS;
-        reply->error.message =
-            plugin_format(call, "the resource provider %s is being registered in the subscription", name);
+        reply->error.message = plugin_format(call, "%s is being registered in the subscription", name);
         reply->error.hint = "wait a few minutes for the registration to finish, and try again";
         if (!reply->error.message)
             reply->error = rest_out_of_memory();
@@ -223,7 +222,7 @@ static const char *check_subscription(struct memories_call *call, const char *id
     if (!id[strspn(id, "0123456789abcdefABCDEF-")])
         return id;
     plugin_fail(call, MEMORIES_INVALID, source, "list the subscription ids with: az account list --output table",
-                "\"%s\" is not the id of a subscription in Azure", id);
+                "\"%s\" is not the id of a subscription", id);
     return NULL;
 }
 

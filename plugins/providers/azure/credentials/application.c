@@ -60,7 +60,7 @@ static int32_t from_family(const struct azure_search *search, const struct famil
         const char *missing = application.tenant ? family->client : family->tenant;
         return plugin_fail(search->call, MEMORIES_DENIED, missing,
                            plugin_format(search->call, "set the missing variable too, or unset %s", variable),
-                           "the variable %s is set, and %s is not, but Azure credentials need both", variable, missing);
+                           "%s is set, and %s is not", variable, missing);
     }
     if (variable == family->certificate) {
         application.where = proof;

@@ -78,8 +78,7 @@ static bool check_provider(const struct access *access, const struct area *area,
         doctor_add(access->doctor, name, "warning", "registration is in progress", "wait a few minutes");
     else
         doctor_add(access->doctor, name, area->status,
-                   plugin_format(call, "this resource provider is not registered in the subscription; required for: %s",
-                                 area->use),
+                   plugin_format(call, "not registered in the subscription; required for: %s", area->use),
                    plugin_format(call,
                                  "register the resource provider, which takes a few minutes: az provider register "
                                  "--namespace %s --subscription %s",

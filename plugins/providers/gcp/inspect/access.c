@@ -127,13 +127,12 @@ static bool check_service(const struct access *access, const struct area *area, 
     if (!strcmp(state, "ENABLED"))
         doctor_add(access->doctor, name, "ok", "on", NULL);
     else
-        doctor_add(
-            access->doctor, name, area->status,
-            plugin_format(call, "this API is disabled in the project %s; required for: %s", access->project, area->use),
-            plugin_format(call,
-                          "enable the API, and wait a few minutes: gcloud services enable %s.googleapis.com "
-                          "--project=%s",
-                          service_of(area), access->project));
+        doctor_add(access->doctor, name, area->status,
+                   plugin_format(call, "disabled in the project %s; required for: %s", access->project, area->use),
+                   plugin_format(call,
+                                 "enable the API, and wait a few minutes: gcloud services enable %s.googleapis.com "
+                                 "--project=%s",
+                                 service_of(area), access->project));
     return true;
 }
 

@@ -361,7 +361,7 @@ static bool is_lost(struct swarm *swarm, json_object *listed, const struct swarm
     if (!strcmp(listed_state(listed), "down"))
         return true;
     if (namesake && namesake->listed)
-        swarm_wait(swarm, "waiting for the managers to notice that the previous node named %s is gone", namesake->name);
+        swarm_wait(swarm, "waiting for the managers to notice that the previous %s is gone", namesake->name);
     if (*listed_hostname(listed) || strcmp(listed_state(listed), "unknown"))
         return false;
     swarm_wait(swarm, "waiting for the swarm to report the host name of node %s", json_get_string(listed, "ID"));

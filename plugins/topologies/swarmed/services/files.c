@@ -42,7 +42,7 @@ int32_t files_check_size(struct memories_call *call, const char *where, const ch
     if (bytes > FILE_BYTES_MAX)
         return plugin_fail(call, MEMORIES_INVALID, where,
                            "put the file into the service's image, instead of listing the file in the configuration",
-                           "the file %s has %llu bytes, but Docker accepts at most %d", path, (unsigned long long)bytes,
+                           "%s has %llu bytes, but Docker accepts at most %d", path, (unsigned long long)bytes,
                            FILE_BYTES_MAX);
     return MEMORIES_OK;
 }
