@@ -214,6 +214,9 @@ static json_object *find_twin(struct project *project, json_object *variables, c
 
     json_each_member(variables, key, value) {
         const char *whole = settings_normalize(project, key);
+        if (strcmp(whole, key))
+            continue; /* another key of a file, which stands only for itself */
+
         size_t extra = strlen(whole) - strlen(ending);
         if (strlen(whole) >= strlen(ending) && !strcmp(whole + extra, ending) && (!extra || whole[extra - 1] == '_'))
             return value;
@@ -278,6 +281,9 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
     /* The code may have a default that init does not see. */
     bool is_used = json_get(project->names, item->name) || (has_value && is_variable);
     bool may_be_own = item->source == SOURCE_RECIPE || (is_used && !rules_match(project, item->name, "{issued_key}"));
+
+    if (!rules_match(project, setting->name, "{secret_ending}") && rules_match(project, item->value, "^[a-z_]+s$"))
+        return true; /* a name, as in PASSWORD_TABLE=resets */
 
     if (has_default || (is_own && has_value && !is_variable))
         report(accounts, setting, TOPIC_WRITTEN_KEY, NULL);
@@ -515,7 +521,11 @@ static void account_for_setting(const struct accounts *accounts, const struct it
         account_for_database(accounts, &setting) || account_for_login(accounts, &setting) ||
         account_for_access(accounts, &setting) || account_for_address(accounts, &setting))
         return;
-    if (item->source == SOURCE_RECIPE && !setting.value && !rules_hold(project, "$image_takes_compose"))
+
+    /* A Compose file that is taken outranks other recipes, but not their blanks for the user to fill in. */
+    bool is_outranked = rules_hold(project, "$image_takes_compose") &&
+                        (strstr(item->file, "compose") || !rules_match(project, item->value, "{placeholder}"));
+    if (item->source == SOURCE_RECIPE && !setting.value && !is_outranked)
         report(accounts, &setting, TOPIC_OPTION, NULL);
 }
 

@@ -116,6 +116,11 @@ bool carry_bound_files(const struct carrier *carrier, json_object *mount, json_o
         topics_add(project, TOPIC_FILE, file, target, project_format(project, "from %s", source));
         return true;
     }
+
+    /* A kept directory starts with the image's files, not with those that Compose would mount. */
+    if (is_shipped && rules_match(project, source, "^{path}$") &&
+        rules_hold(project, project_format(project, "%s/**.@(y?(a)ml|json|toml|conf|ini)", source)))
+        topics_add(project, TOPIC_FILE, file, target, project_format(project, "the settings in %s", source));
     return false;
 }
 

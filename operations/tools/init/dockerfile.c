@@ -242,7 +242,8 @@ static const char *find_keyword(const char *line, size_t length)
 struct dockerfile dockerfile_read(struct project *project, const char *file, const char *target)
 {
     struct reader reader = { project, .values = project_new_object(project), .stages = project_new_object(project) };
-    project->no_memory |= json_set_string(reader.values, "TARGETPLATFORM", "linux") != 0;
+    project->no_memory |= json_fill(reader.values, JSON_TEXT("TARGETPLATFORM", "linux"), JSON_TEXT("TARGETOS", "linux"),
+                                    JSON_TEXT("TARGETARCH", "amd64")) != 0;
 
     struct dockerfile *result = &reader.result;
     result->stage = "";

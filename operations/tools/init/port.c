@@ -87,6 +87,9 @@ void guess_port(struct project *project, bool is_built)
                     "the two files has the current port, command and volumes",
                     port, dockerfile->file, syntax_join(project, exposed, ", ", SIZE_MAX));
 
+    if (!port && web && json_count(documented) && !json_has_string(documented, web))
+        topics_add(project, TOPIC_PORT, dockerfile->file, choose(documented), "in the project's instructions");
+
     bool is_known = port || json_count(exposed) || json_get(dockerfile->environment, "PORT");
     project_state(project, "has_port", is_known ? "yes" : NULL);
     project_state(project, "documented_port", choose(documented));

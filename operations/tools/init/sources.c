@@ -122,6 +122,25 @@ static const char *find_fallback(struct project *project, const char *marked)
     return at ? project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS ":/.-"), at) : NULL;
 }
 
+/* For a field of a Go struct: "A_" if another struct of the file has a field of that type with `envPrefix:"A_"`. */
+static const char *find_struct_prefix(const struct source *source, const char *field)
+{
+    const char *type = NULL;
+    for (const char *at = source->text; (at = strstr(at, "\ntype ")) && at < field; at++)
+        type = at + strlen("\ntype ");
+    if (!type)
+        return "";
+
+    const char *pattern =
+        project_format(source->project, "^\\s*\\w+ +\\*?%.*s +`", (int)strspn(type, WORD_CHARACTERS), type);
+    for (const char *at = source->text; (at = strstr(at, "envPrefix:\""));) {
+        at += strlen("envPrefix:\"");
+        if (rules_match(source->project, line_at(source, at), pattern))
+            return project_format(source->project, "%.*s", (int)strspn(at, WORD_CHARACTERS), at);
+    }
+    return "";
+}
+
 static void note_variable(const struct source *source, const char *word, const char *end)
 {
     struct project *project = source->project;
@@ -136,8 +155,10 @@ static void note_variable(const struct source *source, const char *word, const c
     const char *next = end + strcspn(end, "\n");
     const char *both = project_format(project, "%s %s", marked, *next ? line_at(source, next + 1) : "");
 
-    if (*end == ':' || ends_with(source->text, word, "env:\""))
+    if (*end == ':')
         name = project_format(project, "%s%s", source->prefix, name);
+    else if (ends_with(source->text, word, "env:\""))
+        name = project_format(project, "%s%s%s", source->prefix, find_struct_prefix(source, word), name);
 
     bool is_fatal = rules_match(project, both, "{fatal_guard}");
     if (is_fatal || (is_required && *end == ':'))
