@@ -92,7 +92,7 @@ static void print_finding(const char *case_name, json_object *finding, json_obje
     if (json_get(finding, "config"))
         text_put_line(stdout, "  with: ", json_object_to_json_string(json_get(finding, "config")));
     if (json_get(finding, "rule"))
-        printf("  rule: %s (plugins.md)\n", json_get_string(finding, "rule"));
+        printf("  rule: %s (see that section of the manual, plugins.md)\n", json_get_string(finding, "rule"));
 }
 
 static void print_findings(json_object *cases)
