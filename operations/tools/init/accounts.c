@@ -139,7 +139,11 @@ static void account_for_path(const struct accounts *accounts, const struct item 
         return;
     if (is_incidental && (is_for_developers || !is_for_data) && rules_hold(project, "$declares_volumes"))
         return; /* the authors have chosen others as volumes */
-    report_item(project, item, TOPIC_DIRECTORY, show(project, path), NULL);
+
+    /* A kept directory is filled from the image only once, so no update would change the code. */
+    bool holds_code = accounts->is_image && image_copies_project_to(project, path);
+    report_item(project, item, TOPIC_DIRECTORY, show(project, path),
+                holds_code ? "this holds the code, so keep only its subdirectories with data" : NULL);
 }
 
 /* ---- Commands and servers ---- */
@@ -161,6 +165,16 @@ static bool is_run(const struct accounts *accounts, const char *command)
     return !last || (strstr(accounts->runs, last) && (!previous || strstr(accounts->runs, previous)));
 }
 
+/* Whether a command has an option that prepares or exposes the application, and that the workload never passes. */
+static bool has_other_option(const struct accounts *accounts, const char *command)
+{
+    json_each_string(syntax_words(accounts->project, command), word) {
+        if (rules_match(accounts->project, word, "{setup_option}") && !strstr(accounts->runs, word))
+            return true;
+    }
+    return false;
+}
+
 static void account_for_command(const struct accounts *accounts, const struct item *item)
 {
     struct project *project = accounts->project;
@@ -174,15 +188,19 @@ static void account_for_command(const struct accounts *accounts, const struct it
     bool is_timer = item->kind == ITEM_TIMER || rules_match(project, item->name, "{cron_line}");
     bool has_tables = rules_match(project, item->name, "{schema_command}") &&
                       rules_match(project, accounts->runs, "migrat|db:prepare");
-    if (is_taken || has_tables || rules_match(project, item->name, "^/usr/sbin/") ||
-        (is_server && !rules_hold(project, "$guesses_command")) ||
-        (is_timer ? rules_hold(project, "$runs_timers") : is_run(accounts, item->name)))
+    if (is_taken || has_tables || rules_match(project, item->name, "^/usr/sbin/"))
+        return;
+
+    bool is_covered = (is_server && !rules_hold(project, "$guesses_command")) ||
+                      (is_timer ? rules_hold(project, "$runs_timers") : is_run(accounts, item->name));
+    bool is_variant = accounts->is_image && item->source == SOURCE_EXAMPLE && has_other_option(accounts, item->name);
+    if (is_covered && !is_variant)
         return;
 
     if (rules_match(project, item->name, "{account_command}"))
         project_state(project, "has_first_account", "yes");
 
-    enum topic topic = is_server ? TOPIC_START : TOPIC_COMMAND;
+    enum topic topic = is_server && !is_covered ? TOPIC_START : TOPIC_COMMAND;
     report_item(project, item, is_timer ? TOPIC_TIMER : topic,
                 project_format(project, "`%s`", show(project, item->name)), schedule ? show(project, schedule) : NULL);
 }
@@ -252,6 +270,14 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
     if (!setting->is_set && rules_match(project, setting->name, "{key_file}") &&
         !variables_is_foreign_key(project, setting->name))
         report(accounts, setting, TOPIC_FILE, NULL);
+
+    /* Whatever the name, this value shows what the variable is. */
+    if (!strcmp(item->name, setting->name) &&
+        rules_match(project, setting->value, "^(password|change_?me|admin123)$") &&
+        !rules_match(project, setting->name, "{method_name}|{foreign_name}")) {
+        report(accounts, setting, TOPIC_WRITTEN_KEY, NULL);
+        return true;
+    }
 
     const char *key = settings_normalize(project, strrchr(item->name, '.') ?: item->name);
     if (!variables_sounds_secret(project, key) || rules_match(project, setting->name, "^{public}") ||
@@ -460,7 +486,9 @@ static bool account_for_address(const struct accounts *accounts, const struct se
     const char *sample = text_or_null(setting->value) ?: setting->item.value;
     bool is_example =
         rules_match(project, sample, "{example_host}") && rules_match(project, sample, "^https?://|your|example");
-    bool is_named = rules_match(project, name, "{public_address}") || (is_example && !strcmp(name, "HOST"));
+    bool is_named = rules_match(project, name, "{public_address}") || (is_example && !strcmp(name, "HOST")) ||
+                    (rules_match(project, name, "(URL|DOMAIN|HOST)$") &&
+                     rules_match(project, setting->item.remark, "(with|to) your (own )?domain"));
 
     if (rules_match(project, setting->name, "{foreign_name}|{foreign_address}") ||
         !(is_named || (is_example && rules_match(project, name, "(URL|URI|DOMAIN|ORIGINS?|HOST|HOSTNAME)$"))))
@@ -510,6 +538,12 @@ static void account_for_setting(const struct accounts *accounts, const struct it
 
     if (!setting.value && rules_match(project, setting.name, "{mail_server}"))
         project->no_memory |= json_set_bool(accounts->unset_mail, item->name, true) != 0;
+
+    /* Laravel's example has this variable whether or not the application uses Redis. */
+    if (!setting.is_set && item->source == SOURCE_EXAMPLE && *item->value &&
+        rules_match(project, item->name, "(^|_)REDIS_HOST$") && !rules_match(project, accounts->runs, "redis|valkey") &&
+        !project_has(project, "artisan"))
+        report(accounts, &setting, TOPIC_SERVER, NULL);
 
     bool is_demanded =
         item->source == SOURCE_EXAMPLE && rules_match(project, item->remark, "\\b(required|mandatory)\\b") &&

@@ -55,8 +55,10 @@ json_object *carrier_read_variables(const struct carrier *carrier, json_object *
     return variables;
 }
 
-static bool names_host(struct project *project, const char *value, const char *host)
+static bool names_host(struct project *project, const char *name, const char *value, const char *host)
 {
+    if (!strcmp(value, host))
+        return rules_match(project, name, "HOST|SERVER|ADDR|URL|ENDPOINT|SEEDS");
     return rules_match(project, host, "^[[:alnum:]_.-]+$") &&
            rules_match(project, value, project_format(project, "(^|//|@|(host|server)=)%s(:[0-9]*)?([/;?, ]|$)", host));
 }
@@ -66,12 +68,19 @@ static json_object *find_references(const struct carrier *carrier, const char *h
 {
     struct project *project = carrier->project;
     json_object *names = project_new_array(project);
-    json_each_member(carrier->variables, name, variable) {
-        const char *value = json_get_string(variable, "value");
-        bool is_only_word = !strcmp(value, host) && !rules_match(project, name, "HOST|SERVER|ADDR|URL|ENDPOINT|SEEDS");
-        project->no_memory |= names_host(project, value, host) && !is_only_word && json_add_string(names, name);
-    }
+    json_each_member(carrier->variables, name, variable)
+        project->no_memory |=
+            names_host(project, name, json_get_string(variable, "value"), host) && json_add_string(names, name);
     return names;
+}
+
+static const char *replace_host(struct project *project, const char *value, const char *host, const char *replacement)
+{
+    const char *login = strrchr(value, '@') ?: strstr(value, "://") ?: value;
+    const char *found = strstr(login, host);
+    if (!found)
+        return value;
+    return project_format(project, "%.*s%s%s", (int)(found - value), value, replacement, found + strlen(host));
 }
 
 /* A service has only one name on the node, so that replaces another by which variables lead to it. */
@@ -80,12 +89,8 @@ static void use_service_name(const struct carrier *carrier, const char *name, co
     struct project *project = carrier->project;
     json_each_string(*other ? find_references(carrier, other) : NULL, key) {
         json_object *variable = json_get(carrier->variables, key);
-        const char *value = json_get_string(variable, "value");
-        const char *login = strrchr(value, '@') ?: strstr(value, "://") ?: value;
-        const char *found = strstr(login, other);
-        if (found)
-            project->no_memory |= json_set_format(variable, "value", "%.*s%s%s", (int)(found - value), value, name,
-                                                  found + strlen(other)) != 0;
+        const char *value = replace_host(project, json_get_string(variable, "value"), other, name);
+        project->no_memory |= json_set_string(variable, "value", value) != 0;
     }
 }
 
@@ -261,6 +266,23 @@ static bool runs_once(const struct carrier *carrier, const char *name)
     return rules_match(carrier->project, name, "migrat|prestart|(^|[-_])(init|setup)$");
 }
 
+/* The main service becomes `web`. Its name is often the project's, and so also occurs in values that are no address. */
+static bool names_own_host(struct project *project, const char *name, const char *value, const char *main)
+{
+    return rules_match(project, name, "(HOST|ADDR|ADDRESS|URL|ENDPOINT)$") && names_host(project, name, value, main);
+}
+
+static void rename_main_service(const struct carrier *carrier)
+{
+    struct project *project = carrier->project;
+    const char *main = carrier->compose->main;
+    json_each_member(carrier->variables, name, variable) {
+        const char *value = json_get_string(variable, "value");
+        if (names_own_host(project, name, value, main))
+            project->no_memory |= json_set_string(variable, "value", replace_host(project, value, main, "web")) != 0;
+    }
+}
+
 static void carry_own_variables(const struct carrier *carrier, const char *name, json_object *from, json_object *to)
 {
     struct project *project = carrier->project;
@@ -272,6 +294,9 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
         const char *text = carrier_text(carrier, value);
         if (json_equal(value, json_get(shared, key)) || !*text)
             continue;
+        if (names_own_host(project, key, text, carrier->compose->main))
+            text = replace_host(project, text, carrier->compose->main, "web");
+
         if (variables_sounds_secret(project, key) || strchr(text, '@'))
             project_ask(project, carrier->compose->file,
                         "the Compose service %s has its own value for the variable %s, which may be secret and is "
@@ -350,6 +375,7 @@ void carry_compose(struct project *project, const struct declared *declared)
     const struct composition *compose = &declared->compose;
     struct carrier carrier = { project, .compose = compose };
     carrier.variables = carrier_read_variables(&carrier, json_get(compose->services, compose->main));
+    rename_main_service(&carrier);
     carry_arguments(&carrier, json_get(compose->services, compose->main));
 
     json_each_member(compose->services, name, service) {

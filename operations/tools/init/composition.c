@@ -155,7 +155,7 @@ static int rate_service(struct project *project, const struct composition *compo
         return 0;
 
     int rating = 1;
-    rating += rules_match(project, name, "^(web|app|server|{project_names})$") ? 1 : 0;
+    rating += rules_match(project, name, "(^|[-_])(web|app|server)$|^({project_names})$") ? 1 : 0;
     rating += json_count(composition_ports(project, compose, service)) ? 2 : 0;
     rating += rules_match(project, name, "{process_name}") ? 0 : 4;
     rating += is_built_here || has_own_name ? 8 : 0;

@@ -19,7 +19,7 @@ struct dockerfile {
     json_object *stages;    /* [name] */
     json_object *used;      /* [name] of those that another one starts from, or copies from */
     json_object *sources;   /* [path or pattern] that it takes from its context */
-    json_object *arguments; /* [name] that a FROM or COPY needs, without a default */
+    json_object *arguments; /* [name] that a FROM, a COPY or a URL needs, without a default */
     json_object *origins;   /* {the name of a copy: its source} */
     json_object *secrets;   /* [id] that it mounts */
     json_object *novelties; /* ["COPY --parents"]: what podman 4.3 refuses */
@@ -92,6 +92,8 @@ void image_keep(struct project *project, const char *file, const char *path);
 bool image_mounts_file(struct project *project, const char *path);
 /* Whether what lies at this absolute path need not last. */
 bool image_is_passing(struct project *project, const char *path);
+/* Whether the Dockerfile copies the project's whole directory to this absolute path. */
+bool image_copies_project_to(struct project *project, const char *path);
 /* Whether a volume at this absolute path would hide each new version of the code. */
 bool image_holds_code(struct project *project, const char *path);
 /* Whether the Dockerfile or the image's scripts name the file, and so may provide it. */

@@ -11,6 +11,7 @@ struct reader {
     struct project *project;
     struct dockerfile result;
     json_object *values; /* of ARG and ENV */
+    json_object *unset;  /* [name] of ARG without a value */
     json_object *stages; /* {name: stage} */
     json_object *stage;  /* {"base", "WORKDIR", "CMD", "ENTRYPOINT", "HEALTHCHECK", "EXPOSE", "VOLUME", "ENV", "RUN"} */
 };
@@ -63,6 +64,18 @@ static void note_missing_argument(struct reader *reader, const char *name)
 {
     if (name && !rules_match(reader->project, name, "^(TARGET|BUILD)(PLATFORM|OS|ARCH|VARIANT)$"))
         add_once(reader, reader->result.arguments, name);
+}
+
+/* A shell takes an unset ARG for an empty text, but a download then fails. */
+static void note_arguments_of_urls(struct reader *reader, json_object *words)
+{
+    json_each_string(words, word) {
+        const char *missing = NULL;
+        if (strstr(word, "://"))
+            syntax_substitute(reader->project, word, reader->values, &missing);
+        if (missing && json_has_string(reader->unset, missing))
+            note_missing_argument(reader, missing);
+    }
 }
 
 static void add_source(struct reader *reader, const char *word)
@@ -149,8 +162,10 @@ static void read_variables(struct reader *reader, json_object *words, bool is_ke
     struct project *project = reader->project;
     json_each_string(words, word) {
         const char *sign = strchr(word, '=');
-        if (!sign && !is_kept)
+        if (!sign && !is_kept) {
+            add_once(reader, reader->unset, word);
             continue;
+        }
         const char *name = sign ? project_format(project, "%.*s", (int)(sign - word), word) : word;
         const char *written = sign ? sign + 1 : json_string_at(words, 1);
         const char *value = syntax_substitute(project, written ?: "", reader->values, NULL);
@@ -195,6 +210,9 @@ static void read_instruction(struct reader *reader, const char *keyword, const c
     json_object *words = syntax_words(project, arguments);
     if (!has_only_texts(words))
         return;
+
+    if (!strcmp(keyword, "RUN") || !strcmp(keyword, "ARG"))
+        note_arguments_of_urls(reader, words);
 
     if (!strcmp(keyword, "FROM")) {
         begin_stage(reader, words);
@@ -241,7 +259,8 @@ static const char *find_keyword(const char *line, size_t length)
 
 struct dockerfile dockerfile_read(struct project *project, const char *file, const char *target)
 {
-    struct reader reader = { project, .values = project_new_object(project), .stages = project_new_object(project) };
+    struct reader reader = { project, .values = project_new_object(project), .unset = project_new_array(project),
+                             .stages = project_new_object(project) };
     project->no_memory |= json_fill(reader.values, JSON_TEXT("TARGETPLATFORM", "linux"), JSON_TEXT("TARGETOS", "linux"),
                                     JSON_TEXT("TARGETARCH", "amd64")) != 0;
 

@@ -43,7 +43,8 @@ void image_keep(struct project *project, const char *file, const char *path)
 /* Its line for web is written for another platform, and the image has its own. */
 static void add_procfile(struct project *project, const struct declared *declared)
 {
-    if (rules_hold(project, "$started ~ Procfile|foreman|honcho|overmind|hivemind")) {
+    if (rules_hold(project, "$started ~ Procfile|foreman|honcho|overmind|hivemind") &&
+        rules_hold(project, "!$image_command ~ ( |^)web *$")) {
         project_say(project, "Procfile", "the image itself starts the processes of the Procfile");
         return;
     }
@@ -116,10 +117,16 @@ static void note_documented(struct project *project, const struct declared *decl
     }
 }
 
+bool image_copies_project_to(struct project *project, const char *path)
+{
+    const struct dockerfile *dockerfile = &project->declared->dockerfile;
+    return json_says(dockerfile->origins, strcmp(path, dockerfile->workdir) ? syntax_last_name(path) : ".", ".");
+}
+
 bool image_holds_code(struct project *project, const char *path)
 {
     const char *workdir = project->declared->dockerfile.workdir;
-    if (syntax_is_within(workdir, path))
+    if (syntax_is_within(workdir, path) || image_copies_project_to(project, path))
         return true;
     if (!*workdir || !syntax_is_within(path, workdir) || !rules_match(project, path, "^{path}$"))
         return false;

@@ -90,6 +90,13 @@ void guess_port(struct project *project, bool is_built)
     if (!port && web && json_count(documented) && !json_has_string(documented, web))
         topics_add(project, TOPIC_PORT, dockerfile->file, choose(documented), "in the project's instructions");
 
+    const char *own = is_built ? json_get_string(dockerfile->environment, "PORT") : NULL;
+    if (rules_match(project, own, "^[0-9]+$") && web && strcmp(own, web) && !json_has_string(exposed, own))
+        project_ask(project, dockerfile->file,
+                    "the image sets PORT=%s, but the node replaces that with %s, the port of the service `web`; if a "
+                    "program behind the image's own proxy reads PORT, start the image's command with `env PORT=%s`",
+                    own, web, own);
+
     bool is_known = port || json_count(exposed) || json_get(dockerfile->environment, "PORT");
     project_state(project, "has_port", is_known ? "yes" : NULL);
     project_state(project, "documented_port", choose(documented));

@@ -186,6 +186,13 @@ static void ask_for_settings(struct project *project, const char *lines)
         ask_if_ignored(project, lines, project->declared->dockerfile.file,
                        declared_find_by_ending(project, json_get_string(match, "name")));
 
+    json_each_string(json_get(project->workload, "volumes"), volume) {
+        const char *source = text_after(volume, "%p/");
+        if (source)
+            ask_if_ignored(project, lines, project->declared->compose.file,
+                           project_format(project, "%.*s", (int)strcspn(source, ":"), source));
+    }
+
     json_each(rules_find_all(project, "$settings_to_write ~ ^(?<source>{path}) (?<name>{path})$"), match)
         ask_if_ignored(project, lines, json_get_string(match, "source"), json_get_string(match, "name"));
 }

@@ -54,8 +54,8 @@ static bool is_read(const struct source *source, const char *word, const char *e
         return true;
     if (source->is_schema && *end == ':' && memchr(before, '\n', (size_t)(word - before)))
         return true;
-    if (ends_with(text, word, "env:\"") || ends_with(text, word, "env: '"))
-        return true; /* the tag of a field in Go, or a setting of convict */
+    if (ends_with(text, word, "env:\"") || ends_with(text, word, "env: '") || ends_with(text, word, "env = \""))
+        return true; /* the tag of a field in Go, a setting of convict, or an argument of clap */
     if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
         return false;
 
@@ -112,9 +112,9 @@ static const char *find_fallback(struct project *project, const char *marked)
         return project_format(project, "%.*s", (int)strcspn(at, "\"'`"), at);
     }
 
-    const char *tag = strcasestr(marked, "default:\"");
+    const char *tag = strcasestr(marked, "default:\"") ?: strstr(marked, "default_value = \"");
     if (tag) {
-        tag += strlen("default:\"");
+        tag = strchr(tag, '"') + 1;
         return project_format(project, "%.*s", (int)strcspn(tag, "\""), tag);
     }
 
@@ -146,7 +146,7 @@ static void note_variable(const struct source *source, const char *word, const c
     struct project *project = source->project;
     const char *name = project_format(project, "%.*s", (int)(end - word), word);
     const char *line = line_at(source, word);
-    if (rules_match(project, line, "^\\s*(#|//|\\*)"))
+    if (rules_match(project, line, "^\\s*(#([^[]|$)|//|\\*)"))
         return;
 
     const char *found = strstr(line, name) ?: line;

@@ -78,6 +78,9 @@ scheme_from() {
 }
 equal "$(scheme_from 127.0.0.1) $(scheme_from 203.0.113.7)" "https None"
 equal "$(settings "" STATIC_ROOT)" "$(pwd -P)/.static" # with its version, for a rollback
+equal "$(settings "" 'MEDIA_ROOT + "/a"')" /d/media/a
+echo 'import pathlib; MEDIA_ROOT = pathlib.Path("media")' >>shop/settings.py
+equal "$(settings "" 'MEDIA_ROOT / "a"')" /d/media/a
 finds 'command: .*collectstatic' <memories.yaml
 rm memories.yaml
 echo 'COMPRESS_OFFLINE = True' >>shop/settings.py
