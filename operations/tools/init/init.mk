@@ -1,5 +1,6 @@
 operations_sources += \
-	%D%/accounts.c \
+	%D%/accounts.c %D%/accounts.h \
+	%D%/accounts_settings.c \
 	%D%/carrier.h \
 	%D%/compose_stores.c \
 	%D%/compose_workload.c \
