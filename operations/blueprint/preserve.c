@@ -240,7 +240,7 @@ int preserve_spec(struct blueprint *blueprint, json_object *baseline, memories_e
         return error_no_memory(error);
     if (json_count(conflicts)) {
         AUTO_FREE char *cause =
-            text_format("%s must change, but the installed version of the topology would set it up differently than "
+            text_format("%s must change, but the installed topology plugin would set it up differently than "
                         "the version that deployed it",
                         json_string_at(conflicts, 0));
         return preserve_refuse(blueprint, cause, error);

@@ -298,7 +298,9 @@ int32_t design_prepare(void *instance, struct memories_call *call, const char *t
     if (!request)
         return MEMORIES_INVALID;
     if (!json_get_object(request, "spec"))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request for the slot `prepare` contains no `spec`");
+        return plugin_fail(
+            call, MEMORIES_INVALID, NULL, NULL,
+            "the request to the plugin function `prepare` has no field `spec` (the deployment's design)");
 
     AUTO_JSON json_object *result = json_object_new_object(), *entries = json_object_new_array();
     struct memories_error_detail error;

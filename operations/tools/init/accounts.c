@@ -63,15 +63,6 @@ bool accounts_holds_kept(const struct accounts *accounts, const char *path)
     return false;
 }
 
-bool accounts_is_mounted(const struct accounts *accounts, const char *path)
-{
-    json_each_string(json_get(accounts->project->workload, "volumes"), volume) {
-        if (strchr(volume, ':') && syntax_is_within(path, strchr(volume, ':') + 1))
-            return true;
-    }
-    return false;
-}
-
 static bool is_volume_of_store(const struct accounts *accounts, const char *path)
 {
     json_each_member(json_get(accounts->project->workload, "services"), name, service) {
@@ -87,7 +78,7 @@ static void account_for_path(const struct accounts *accounts, const struct item 
 {
     struct project *project = accounts->project;
     const char *path = item->name;
-    if (accounts_is_mounted(accounts, path) || image_is_passing(project, path) ||
+    if (image_is_mounted(project, path) || image_is_passing(project, path) ||
         rules_match(project, path, "{path_of_others}"))
         return;
 

@@ -27,7 +27,6 @@ const char *accounts_resolve(const struct accounts *accounts, const char *path);
 bool accounts_is_kept(const struct accounts *accounts, const char *path);
 /* Whether a kept path lies within this one. */
 bool accounts_holds_kept(const struct accounts *accounts, const char *path);
-bool accounts_is_mounted(const struct accounts *accounts, const char *path);
 
 /* ---- accounts_settings.c ---- */
 

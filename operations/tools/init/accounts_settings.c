@@ -144,13 +144,13 @@ static bool account_for_place(const struct accounts *accounts, const struct sett
         return true;
 
     if (path && rules_match(project, path, "{settings_name}") && !is_for_data) {
-        if (!accounts_is_mounted(accounts, path) && !declared_find_by_ending(project, path) &&
+        if (!image_is_mounted(project, path) && !declared_find_by_ending(project, path) &&
             !image_has_file(project, path))
             topics_add(project, TOPIC_FILE, item->file, accounts_show(project, path), item->name);
         return true;
     }
     if (rules_match(project, sample, "/s?bin/") ||
-        (path && (accounts_is_kept(accounts, path) || accounts_is_mounted(accounts, path))))
+        (path && (accounts_is_kept(accounts, path) || image_is_mounted(project, path))))
         return true;
     if (text_equals(path, accounts->dockerfile->workdir) && rules_match(project, setting->name, "_HOME$") &&
         rules_hold(project, "$declares_volumes"))
@@ -343,6 +343,7 @@ void account_for_setting(const struct accounts *accounts, const struct item *ite
     bool is_demanded =
         item->source == SOURCE_EXAMPLE && rules_match(project, item->remark, "\\b(required|mandatory)\\b") &&
         !rules_match(project, item->remark, "optional|not required|required (if|when|for|only)|=.*(true|false)$");
+    is_demanded |= item->source == SOURCE_RECIPE && !strcmp(item->value, "0.0.0.0");
     if (is_demanded && !setting.value && !rules_match(project, item->name, "{foreign_name}"))
         report(accounts, &setting, TOPIC_REQUIRED, NULL);
 

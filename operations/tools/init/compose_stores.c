@@ -74,6 +74,8 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
     json_object *variables = carrier_read_variables(carrier, from);
     const char *login = NULL;
 
+    /* The image refuses to start with both this variable and the password that it gets here. */
+    json_object_object_del(variables, "POSTGRES_PASSWORD_FILE");
     if (rules_match(project, image, "{postgres_image}") && !json_get(variables, "POSTGRES_HOST_AUTH_METHOD") &&
         !json_get(variables, "POSTGRES_PASSWORD"))
         project->no_memory |= json_set_new(variables, "POSTGRES_PASSWORD", json_build(JSON_TEXT("value", ""))) != 0;
@@ -187,6 +189,12 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     /* Only the application reaches a store, so it can do without a password that its command would show. */
     if (!strstr(carrier_text(carrier, json_get(from, "command")), "requirepass"))
         carry_command(carrier, from, to);
+    else if (strstr(carrier_text(carrier, json_get(from, "command")), "appendonly"))
+        project_ask(project, file,
+                    "the command of %s is left out, because it contains a password; to keep its append-only file, "
+                    "give the service the command `redis-server --appendonly yes`",
+                    name);
+
     json_object *secrets = project_new_object(project);
     const char *secret = carry_store_variables(carrier, label, from, to, secrets);
     share_secrets(carrier, name, to, references, secrets, secret);

@@ -243,6 +243,12 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
     else
         carrier_provide_store(carrier, name, service, references);
 
+    json_each_string(rules_match(project, image, "{proxy_image}") ? composition_ports(project, compose, service) : NULL,
+                     port) {
+        if (!rules_match(project, port, "^(80|443|8080|8443)$"))
+            topics_add(project, TOPIC_PORT, compose->file, port, project_format(project, "of the proxy %s", name));
+    }
+
     if (rules_match(project, image, "{tool_image}")) {
         json_each_string(references, key) {
             project_ask(project, compose->file,

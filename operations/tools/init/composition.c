@@ -261,6 +261,7 @@ struct composition composition_read(struct project *project, const char *file, c
 
     struct composition compose = { .file = file, .folder = syntax_folder(project, file), .services = services };
     compose.values = project_new_object(project);
+    project->no_memory |= strstr(text, "PWD") && json_set_string(compose.values, "PWD", ".");
     read_example(project, &compose, syntax_path(project, compose.folder, ".env"));
 
     int best = 0;

@@ -90,6 +90,8 @@ void image_add_process(struct project *project, const char *name, json_object *c
 void image_keep(struct project *project, const char *file, const char *path);
 /* Whether a mount at this path is a file to be provided. Only the file of a database is data. */
 bool image_mounts_file(struct project *project, const char *path);
+/* Whether `volumes` of the workload provides this path. */
+bool image_is_mounted(struct project *project, const char *path);
 /* Whether what lies at this absolute path need not last. */
 bool image_is_passing(struct project *project, const char *path);
 /* Whether the Dockerfile copies the project's whole directory to this absolute path. */

@@ -22,10 +22,20 @@ bool image_is_passing(struct project *project, const char *path)
     return rules_match(project, path, "{passing_path}") && !rules_match(project, path, "{data_name}");
 }
 
+bool image_is_mounted(struct project *project, const char *path)
+{
+    json_each_string(json_get(project->workload, "volumes"), volume) {
+        if (strchr(volume, ':') && syntax_is_within(path, strchr(volume, ':') + 1))
+            return true;
+    }
+    return false;
+}
+
 void image_keep(struct project *project, const char *file, const char *path)
 {
     bool is_built = rules_hold(project, "$image_is_built");
-    if (image_is_passing(project, path) || syntax_lies_in(path, json_get(project->workload, "keep")) ||
+    if (image_is_passing(project, path) || image_is_mounted(project, path) ||
+        syntax_lies_in(path, json_get(project->workload, "keep")) ||
         (is_built && syntax_lies_in(path, project->declared->dockerfile.volumes)))
         return;
 

@@ -104,7 +104,7 @@ static void read_docker_line(const struct manual *manual, const char *arguments,
 
     const char *command = strchr(syntax_join(project, operands, " ", SIZE_MAX), ' ');
     bool is_certain = !is_exec && text_begins_with(arguments, " -"); /* not prose, and not for upkeep */
-    bool is_relevant = rules_match(project, command, is_certain ? "^ [[:alpha:]./]" : "{setup_command}");
+    bool is_relevant = rules_match(project, command, is_certain ? "^ [[:alpha:]./-]" : "{setup_command}");
     if (is_relevant && !rules_match(project, command, "{upkeep_command}"))
         inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_EXAMPLE, manual->file, .name = command + 1 });
 }

@@ -66,13 +66,21 @@ static bool is_read(const struct source *source, const char *word, const char *e
     return opening > text && strchr("([", opening[-1]) && is_accessor(text, opening - 1);
 }
 
-static const char *line_at(const struct source *source, const char *at)
+static const char *line_start(const struct source *source, const char *at)
 {
     const char *start = at;
     while (start > source->text && start[-1] != '\n' && at - start < LINE_BYTES_MAX)
         start--;
+    return start;
+}
+
+static const char *line_at(const struct source *source, const char *at)
+{
+    const char *start = line_start(source, at);
     size_t length = strnlen(start, 2 * LINE_BYTES_MAX);
     const char *end = memchr(start, '\n', length);
+    if (end && end > start && end[-1] == '\r')
+        end--;
     return project_format(source->project, "%.*s", (int)(end ? (size_t)(end - start) : length), start);
 }
 
@@ -149,9 +157,11 @@ static void note_variable(const struct source *source, const char *word, const c
     if (rules_match(project, line, "^\\s*(#([^[]|$)|//|\\*)"))
         return;
 
-    const char *found = strstr(line, name) ?: line;
+    const char *found = line + (word - line_start(source, word));
     const char *marked = project_format(project, "%.*s@@%s", (int)(found - line), line, text_after(found, name) ?: "");
-    bool is_required = rules_match(project, marked, "{demanded}") && !rules_match(project, marked, "{has_default}");
+    const char *demand =
+        rules_match(project, source->file, "\\.py$") ? "{demanded}|{demanded_in_python}" : "{demanded}";
+    bool is_required = rules_match(project, marked, demand) && !rules_match(project, marked, "{has_default}");
     const char *next = end + strcspn(end, "\n");
     const char *both = project_format(project, "%s %s", marked, *next ? line_at(source, next + 1) : "");
 
