@@ -109,7 +109,7 @@ static void account_for_path(const struct accounts *accounts, const struct item 
         return; /* the authors have chosen others as volumes */
 
     /* A kept directory is filled from the image only once, so no update would change the code. */
-    bool holds_code = accounts->is_image && image_copies_project_to(project, path);
+    bool holds_code = accounts->is_image && json_has_string(accounts->dockerfile->copies, path);
     report_item(project, item, TOPIC_DIRECTORY, accounts_show(project, path),
                 holds_code ? "this holds the code, so keep only its subdirectories with data" : NULL);
 }

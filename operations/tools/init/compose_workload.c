@@ -74,13 +74,16 @@ static json_object *find_references(const struct carrier *carrier, const char *h
     return names;
 }
 
+/* Replaces the first occurrence that is neither part of a longer name nor of a URL's login. */
 static const char *replace_host(struct project *project, const char *value, const char *host, const char *replacement)
 {
-    const char *login = strrchr(value, '@') ?: strstr(value, "://") ?: value;
-    const char *found = strstr(login, host);
-    if (!found)
-        return value;
-    return project_format(project, "%.*s%s%s", (int)(found - value), value, replacement, found + strlen(host));
+    for (const char *at = value; (at = strstr(at, host)); at++) {
+        const char *end = at + strlen(host);
+        bool is_whole = (at == value || strchr("/@=", at[-1])) && strchr(":/;?, ", *end);
+        if (is_whole && end[strcspn(end, "@/, ")] != '@')
+            return project_format(project, "%.*s%s%s", (int)(at - value), value, replacement, end);
+    }
+    return value;
 }
 
 /* A service has only one name on the node, so that replaces another by which variables lead to it. */
@@ -230,6 +233,7 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
         project_say(project, compose->file, "%s is left out; the node's gateway replaces it", name);
     else if (rules_match(project, image, "{tool_image}") ||
              (!is_needed && rules_match(project, name, "{development_name}")) ||
+             (!is_needed && rules_match(project, image, "{monitoring_image}")) ||
              (json_get(service, "profiles") && !json_count(references)))
         project_say(project, compose->file, "%s is left out, because it is a tool or an optional service", name);
     else if (json_get(service, "build") || !*image)
@@ -275,7 +279,8 @@ static bool runs_once(const struct carrier *carrier, const char *name)
 /* The main service becomes `web`. Its name is often the project's, and so also occurs in values that are no address. */
 static bool names_own_host(struct project *project, const char *name, const char *value, const char *main)
 {
-    return rules_match(project, name, "(HOST|ADDR|ADDRESS|URL|ENDPOINT)$") && names_host(project, name, value, main);
+    return rules_match(project, name, "(^|_)(HOST|ADDR|ADDRESS|URLS?|ENDPOINT)$") &&
+           names_host(project, name, value, main);
 }
 
 static void rename_main_service(const struct carrier *carrier)

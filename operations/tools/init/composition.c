@@ -78,7 +78,12 @@ json_object *composition_mounts(struct project *project, const struct compositio
     struct import import = begin_reading(project);
     json_object *mounts = project_new_array(project);
     json_each(json_get_array(service, "volumes"), entry) {
-        struct compose_volume volume = mounts_read_volume(&import, substitute_entry(project, compose, entry), "");
+        const char *text = json_object_get_string(entry) ?: "";
+        const char *rest = text_after(text, "${PWD}/") ?: text_after(text, "$PWD/");
+        json_object *relative =
+            rest ? project_keep(project, json_object_new_string(project_format(project, "./%s", rest))) : entry;
+
+        struct compose_volume volume = mounts_read_volume(&import, substitute_entry(project, compose, relative), "");
         if (!compose_is_absolute(volume.target) || !strcmp(volume.type, "tmpfs"))
             continue;
 
@@ -155,7 +160,7 @@ static int rate_service(struct project *project, const struct composition *compo
         return 0;
 
     int rating = 1;
-    rating += rules_match(project, name, "(^|[-_])(web|app|server)$|^({project_names})$") ? 1 : 0;
+    rating += rules_match(project, name, "^(({project_names})[-_])?(web|app|server|{project_names})$") ? 1 : 0;
     rating += json_count(composition_ports(project, compose, service)) ? 2 : 0;
     rating += rules_match(project, name, "{process_name}") ? 0 : 4;
     rating += is_built_here || has_own_name ? 8 : 0;
@@ -261,7 +266,6 @@ struct composition composition_read(struct project *project, const char *file, c
 
     struct composition compose = { .file = file, .folder = syntax_folder(project, file), .services = services };
     compose.values = project_new_object(project);
-    project->no_memory |= strstr(text, "PWD") && json_set_string(compose.values, "PWD", ".");
     read_example(project, &compose, syntax_path(project, compose.folder, ".env"));
 
     int best = 0;

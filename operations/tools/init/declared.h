@@ -11,6 +11,7 @@ struct dockerfile {
     const char *command, *entrypoint, *health_check; /* their words, separated by spaces */
     json_object *ports, *volumes;                    /* [text] */
     json_object *steps;                              /* [text] of RUN; COPY --chown counts as a chown */
+    json_object *copies;                             /* [path] to which the whole project is copied */
     json_object *environment;                        /* {name: value} */
 
     const char *target; /* the stage, unless it is the last one; else NULL */
@@ -94,8 +95,6 @@ bool image_mounts_file(struct project *project, const char *path);
 bool image_is_mounted(struct project *project, const char *path);
 /* Whether what lies at this absolute path need not last. */
 bool image_is_passing(struct project *project, const char *path);
-/* Whether the Dockerfile copies the project's whole directory to this absolute path. */
-bool image_copies_project_to(struct project *project, const char *path);
 /* Whether a volume at this absolute path would hide each new version of the code. */
 bool image_holds_code(struct project *project, const char *path);
 /* Whether the Dockerfile or the image's scripts name the file, and so may provide it. */

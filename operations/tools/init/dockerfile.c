@@ -13,7 +13,8 @@ struct reader {
     json_object *values; /* of ARG and ENV */
     json_object *unset;  /* [name] of ARG without a value */
     json_object *stages; /* {name: stage} */
-    json_object *stage;  /* {"base", "WORKDIR", "CMD", "ENTRYPOINT", "HEALTHCHECK", "EXPOSE", "VOLUME", "ENV", "RUN"} */
+    json_object
+        *stage; /* {"base", "WORKDIR", "CMD", "ENTRYPOINT", "HEALTHCHECK", "EXPOSE", "VOLUME", "ENV", "RUN", "COPY"} */
 };
 
 static void add_once(struct reader *reader, json_object *list, const char *text)
@@ -211,7 +212,7 @@ static void read_instruction(struct reader *reader, const char *keyword, const c
     if (!has_only_texts(words))
         return;
 
-    if (!strcmp(keyword, "RUN") || !strcmp(keyword, "ARG"))
+    if ((!strcmp(keyword, "RUN") || !strcmp(keyword, "ARG")) && !json_has_string(words, "if"))
         note_arguments_of_urls(reader, words);
 
     if (!strcmp(keyword, "FROM")) {
@@ -231,6 +232,9 @@ static void read_instruction(struct reader *reader, const char *keyword, const c
             rules_match(project, json_string_at(words, 1), "{data_name}"))
             add_once(reader, json_ensure_array(reader->stage, "RUN"),
                      project_format(project, "chown user %s", json_string_at(words, 1)));
+        if (json_count(words) == 2 && !has_from && rules_match(project, json_string_at(words, 0), "^\\./?$"))
+            add_once(reader, json_ensure_array(reader->stage, "COPY"),
+                     syntax_path(project, json_get_string_or(reader->stage, "WORKDIR", "/"), json_string_at(words, 1)));
         if (json_count(words) == 2)
             project->no_memory |= json_set_string(reader->result.origins, syntax_last_name(json_string_at(words, 1)),
                                                   json_string_at(words, 0)) != 0;
@@ -298,6 +302,7 @@ struct dockerfile dockerfile_read(struct project *project, const char *file, con
     result->health_check = json_get_string_or(reader.stage, "HEALTHCHECK", "");
     result->ports = json_get(reader.stage, "EXPOSE");
     result->volumes = json_get(reader.stage, "VOLUME");
+    result->copies = json_get(reader.stage, "COPY");
     result->steps = json_get(reader.stage, "RUN");
     result->environment = json_get(reader.stage, "ENV");
     return *result;

@@ -127,16 +127,10 @@ static void note_documented(struct project *project, const struct declared *decl
     }
 }
 
-bool image_copies_project_to(struct project *project, const char *path)
-{
-    const struct dockerfile *dockerfile = &project->declared->dockerfile;
-    return json_says(dockerfile->origins, strcmp(path, dockerfile->workdir) ? syntax_last_name(path) : ".", ".");
-}
-
 bool image_holds_code(struct project *project, const char *path)
 {
     const char *workdir = project->declared->dockerfile.workdir;
-    if (syntax_is_within(workdir, path) || image_copies_project_to(project, path))
+    if (syntax_is_within(workdir, path) || json_has_string(project->declared->dockerfile.copies, path))
         return true;
     if (!*workdir || !syntax_is_within(path, workdir) || !rules_match(project, path, "^{path}$"))
         return false;

@@ -205,8 +205,7 @@ void inventory_add_composition(struct project *project, const struct composition
         else if (rules_match(project, image, "{store_image}"))
             inventory_add(project, (struct item){ ITEM_SERVER, SOURCE_RECIPE, compose->file, .name = image });
         else if (has_application && is_for_production &&
-                 (rules_match(project, image, "(^|/)({project_names})/") ||
-                  !rules_match(project, image, "{proxy_image}|{tool_image}")))
+                 !rules_match(project, image, "{proxy_image}|{tool_image}|{monitoring_image}"))
             inventory_add(project, (struct item){ ITEM_SERVER, SOURCE_RECIPE, compose->file,
                                                   .name = text_or_null(image) ?: name });
     }

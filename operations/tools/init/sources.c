@@ -10,6 +10,7 @@
 #define LINE_BYTES_MAX 300
 #define LOOKBEHIND_BYTES 24
 #define LITERAL_KEYS_MAX 3
+#define STRUCT_DEPTH_MAX 8
 #define FINDS_MAX 20000
 
 struct source {
@@ -17,7 +18,8 @@ struct source {
     const char *file, *text;
     bool is_schema; /* it declares variables as the members of a class or object */
     bool is_settings;
-    const char *prefix; /* that a library puts before the names of such members and of tags */
+    const char *prefix;           /* that a library puts before the names of such members and of tags */
+    json_object *struct_prefixes; /* see list_struct_prefixes */
 };
 
 static bool ends_with(const char *start, const char *end, const char *ending)
@@ -130,23 +132,53 @@ static const char *find_fallback(struct project *project, const char *marked)
     return at ? project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS ":/.-"), at) : NULL;
 }
 
-/* For a field of a Go struct: "A_" if another struct of the file has a field of that type with `envPrefix:"A_"`. */
-static const char *find_struct_prefix(const struct source *source, const char *field)
+/* The name of the Go type whose declaration is the last before `at`; "" if there is none. */
+static const char *find_enclosing_type(const struct source *source, const char *at)
 {
-    const char *type = NULL;
-    for (const char *at = source->text; (at = strstr(at, "\ntype ")) && at < field; at++)
-        type = at + strlen("\ntype ");
-    if (!type)
-        return "";
+    const char *type = "";
+    for (const char *next = source->text; (next = strstr(next, "\ntype ")) && next < at; next++)
+        type = next + strlen("\ntype ");
+    return project_format(source->project, "%.*s", (int)strspn(type, WORD_CHARACTERS), type);
+}
 
-    const char *pattern =
-        project_format(source->project, "^\\s*\\w+ +\\*?%.*s +`", (int)strspn(type, WORD_CHARACTERS), type);
+/* {type: {"prefix", "parent"}} of the first field of each Go type that has a tag such as `envPrefix:"A_"`. */
+static json_object *list_struct_prefixes(const struct source *source)
+{
+    struct project *project = source->project;
+    json_object *prefixes = project_new_object(project);
     for (const char *at = source->text; (at = strstr(at, "envPrefix:\""));) {
         at += strlen("envPrefix:\"");
-        if (rules_match(source->project, line_at(source, at), pattern))
-            return project_format(source->project, "%.*s", (int)strspn(at, WORD_CHARACTERS), at);
+        const char *type = json_string_at(syntax_words(project, line_at(source, at)), 1) ?: "";
+        type += strspn(type, "*");
+        if (json_get(prefixes, type))
+            continue;
+
+        const char *prefix = project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS), at);
+        project->no_memory |= json_set_new(prefixes, type,
+                                           json_build(JSON_TEXT("prefix", prefix),
+                                                      JSON_TEXT("parent", find_enclosing_type(source, at)))) != 0;
     }
-    return "";
+    return prefixes;
+}
+
+/* The prefixes of all structs around a field, the outermost first. */
+static const char *find_struct_prefix(const struct source *source, const char *field)
+{
+    const char *whole = "";
+    json_object *entry = json_get(source->struct_prefixes, find_enclosing_type(source, field));
+    for (int depth = 0; entry && depth < STRUCT_DEPTH_MAX; depth++) {
+        whole = project_format(source->project, "%s%s", json_get_string(entry, "prefix"), whole);
+        entry = json_get(source->struct_prefixes, json_get_string(entry, "parent"));
+    }
+    return whole;
+}
+
+/* django-environ takes defaults from a scheme, as in Env(DEBUG=(bool, False)). */
+static bool is_demanded_by_environ(const struct source *source, const char *name, const char *marked)
+{
+    struct project *project = source->project;
+    return rules_match(project, source->file, "\\.py$") && rules_match(project, marked, "{demanded_in_python}") &&
+           !strstr(source->text, project_format(project, "%s=(", name));
 }
 
 static void note_variable(const struct source *source, const char *word, const char *end)
@@ -154,14 +186,14 @@ static void note_variable(const struct source *source, const char *word, const c
     struct project *project = source->project;
     const char *name = project_format(project, "%.*s", (int)(end - word), word);
     const char *line = line_at(source, word);
-    if (rules_match(project, line, "^\\s*(#([^[]|$)|//|\\*)"))
+    bool is_attribute = rules_match(project, source->file, "\\.rs$") && strstr(line, "#[");
+    if (rules_match(project, line, is_attribute ? "^\\s*//" : "^\\s*(#|//|\\*)"))
         return;
 
     const char *found = line + (word - line_start(source, word));
     const char *marked = project_format(project, "%.*s@@%s", (int)(found - line), line, text_after(found, name) ?: "");
-    const char *demand =
-        rules_match(project, source->file, "\\.py$") ? "{demanded}|{demanded_in_python}" : "{demanded}";
-    bool is_required = rules_match(project, marked, demand) && !rules_match(project, marked, "{has_default}");
+    bool is_required = (rules_match(project, marked, "{demanded}") || is_demanded_by_environ(source, name, marked)) &&
+                       !rules_match(project, marked, "{has_default}");
     const char *next = end + strcspn(end, "\n");
     const char *both = project_format(project, "%s %s", marked, *next ? line_at(source, next + 1) : "");
 
@@ -323,6 +355,8 @@ void guess_from_sources(struct project *project)
 
         bool is_schema = strstr(text, "BaseSettings") || strstr(text, "envalid") || strstr(text, "createEnv") ||
                          (strstr(text, "process.env") && (strstr(text, "z.object") || strstr(text, "Joi.object")));
-        finds += scan(&(struct source){ project, file, text, is_schema, is_settings, find_prefix(project, text) });
+        struct source source = { project, file, text, is_schema, is_settings, .prefix = find_prefix(project, text) };
+        source.struct_prefixes = strstr(text, "envPrefix") ? list_struct_prefixes(&source) : NULL;
+        finds += scan(&source);
     }
 }

@@ -125,7 +125,8 @@ static void read_manifest(struct project *project)
         json_object *entry = note(project, "app.json", name);
         bool has_value = json_get_string(variables, name) || json_get(variable, "value");
         mark(project, entry, "is_generated", json_says(variable, "generator", "secret"));
-        mark(project, entry, "is_required", json_get_bool(variable, "required", !has_value));
+        mark(project, entry, "is_required", !has_value && json_get_bool(variable, "required", true));
+        mark(project, entry, "is_documented", has_value && json_get_bool(variable, "required", false));
     }
 }
 
