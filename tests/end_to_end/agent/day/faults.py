@@ -245,7 +245,8 @@ def person_stops(day):
 @fault(1)
 def person_is_killed(day):
     """a person's command is killed"""
-    world.cloud("faults", [{"action": "RunInstances", "kind": "hold"}])
+    # The first request is the dry run that precedes any change.
+    world.cloud("faults", [{"action": "RunInstances", "from": 2, "kind": "hold"}])
     with subprocess.Popen(["memories", "heal", "fleet", "--node", "node1"], stderr=subprocess.DEVNULL) as command:
         wait_until("the cloud holds its request", lambda: world.cloud("held"))
         command.kill()
