@@ -31,7 +31,12 @@ def without_maintenance_page(settings: Settings) -> Document:
 def changes_only_maintenance_page(current: Settings, settings: Settings) -> bool:
     if not all(any(file.service == GATEWAY for file in each.files) for each in (current, settings)):
         return False
-    return current.files != settings.files and without_maintenance_page(current) == without_maintenance_page(settings)
+
+    try:
+        is_otherwise_equal = without_maintenance_page(current) == without_maintenance_page(settings)
+    except ValueError:  # The gateway's first file is not JSON, and so has no page.
+        return False
+    return is_otherwise_equal and current.files != settings.files
 
 
 def listed_in(document: Document) -> list[dict[str, Any]]:
