@@ -121,12 +121,12 @@ static int require_users(struct session *used, bool cuts_off, memories_error **e
         if (lags(user, used->record))
             return hold_up(used, uses_name_of(user),
                            "the client deployment's update did not change its environment variables", false, error);
-    return absent
-               ? hold_up(used, absent,
-                         "this computer has no record of the deployment that uses this database, so it can't send that deployment the "
-                         "new password",
-                         cuts_off, error)
-               : 0;
+    return absent ? hold_up(used, absent,
+                            "this computer has no record of the deployment that uses this database, so it can't send "
+                            "that deployment the "
+                            "new password",
+                            cuts_off, error)
+                  : 0;
 }
 
 /* ---- The rounds ---- */

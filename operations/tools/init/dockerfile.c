@@ -13,8 +13,7 @@ struct reader {
     json_object *values; /* of ARG and ENV */
     json_object *unset;  /* [name] of ARG without a value */
     json_object *stages; /* {name: stage} */
-    json_object
-        *stage; /* {"base", "WORKDIR", "CMD", "ENTRYPOINT", "HEALTHCHECK", "EXPOSE", "VOLUME", "ENV", "RUN", "COPY"} */
+    json_object *stage;  /* {"base": image, keyword of an instruction: what it has set} */
 };
 
 static void add_once(struct reader *reader, json_object *list, const char *text)
