@@ -89,7 +89,7 @@ contains "$(cat "$test_dir/dead.log")" "console of node1: [ 9.1] memories: apt-g
 memories status dead --json | finds '"healthy": *null'
 memories events dead | finds 'running.*degraded: .*:8080 accepts no connections'
 expect 1 memories wait dead --timeout 1
-contains "$err" "it is degraded"
+contains "$err" "its status is degraded"
 cloud_gone dead
 
 # A first deployment is deleted only afterwards.

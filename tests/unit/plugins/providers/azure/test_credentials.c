@@ -153,7 +153,7 @@ START_TEST(a_tenant_is_no_path)
 {
     name_application("AZURE_CLIENT_SECRET", "s");
     setenv("AZURE_TENANT_ID", "t1/../x", 1);
-    expect_failure(MEMORIES_INVALID, "\"t1/../x\" is not the id of a tenant", "domains");
+    expect_failure(MEMORIES_INVALID, "\"t1/../x\" is not the id of a tenant", "domain names");
 }
 END_TEST
 

@@ -94,7 +94,7 @@ static const struct {
     { WITH("false, domain: db.example"), "a site requires an HTTP port, but port 5432 does not use HTTP" },
     { DIRECT WITH("{ports: [5432]}"),
       "this provider's load balancer runs on the nodes themselves, so it can't listen on port 5432, which the "
-      "replicas already use" },
+      "replicas already use on those nodes" },
 };
 
 START_TEST(a_mistake_is_refused)

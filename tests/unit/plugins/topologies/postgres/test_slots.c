@@ -264,7 +264,7 @@ static const struct {
     { { NULL, ORPHAN(2, 800), NULL }, "'leaving':['node1','node3']", "waiting for a primary", "" },
     { { NULL, STANDBY, NULL },
       "'leaving':['node1'],'check':true",
-      "none of the remaining nodes is known to have every commit",
+      "none of the remaining nodes is known to have every commit that the primary confirmed",
       "" },
     { { WHOLE }, ACTION("new", ""), "node3 is chosen as the new primary", "" },
     { { WHOLE }, ACTION("new", "'to':'node9'"), "\"node9\" is not a node of db", "" },
