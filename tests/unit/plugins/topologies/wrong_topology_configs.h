@@ -247,7 +247,7 @@
       "change the configuration so that two versions can run at once, or remove update.overlap" },
     { "standalone", "{update: {overlap: true}, workload: {services: {web: a}, ports: [8431]}}", "config.update.overlap",
       "two versions can't run at once: workload.ports contains one of the two ports that the old and new versions "
-      "would use",
+      "would use while both run during an update",
       "change the configuration so that two versions can run at once, or remove update.overlap" },
     { "postgres", "postgres: {synchronous_standbys: 3}", "config.postgres.synchronous_standbys",
       "a cluster of 3 nodes has only 2 standbys, but synchronous_standbys is 3",
