@@ -47,18 +47,16 @@ static int no_such_group(memories_context *context, json_object *record, const c
 static json_object *scaled_config(memories_context *context, json_object *record,
                                   const struct memories_group_size *sizes, size_t count, memories_error **error)
 {
-    const memories_config recorded = { .file = (char *)"", .config = record_config(record) };
-    AUTO_CONFIG memories_config *config = config_copy(&recorded, error);
-    int failed = !config;
+    AUTO_JSON json_object *config = config_copy_tree(record_config(record));
+    int failed = config ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < count; i++) {
         const char *key = json_get_string(json_get(spec_scaling_groups(record_spec(record)), sizes[i].group), "config");
-        AUTO_FREE char *assignment = key ? text_format("%s=%u", key, sizes[i].count) : NULL;
         if (!key)
             failed = no_such_group(context, record, sizes[i].group, error);
-        else
-            failed = assignment ? memories_config_set(config, assignment, error) : error_no_memory(error);
+        else if ((failed = config_set_count(config, key, sizes[i].count, error)))
+            error_where(error, "%s", key);
     }
-    return failed ? NULL : json_ref(config->config);
+    return failed ? NULL : STEAL(config);
 }
 
 static json_object *scale_detail(json_object *record, const struct memories_group_size *sizes, size_t count)
