@@ -313,6 +313,14 @@ static bool is_for_compose(const struct accounts *accounts, const struct item *i
            strstr(accounts->composes, project_format(project, "${%s", item->name));
 }
 
+/* Whether the rules know this variable as the host of a server, and the workload does not start that server. */
+static bool names_missing_server(const struct accounts *accounts, const char *name)
+{
+    struct project *project = accounts->project;
+    return rules_hold(project, "$server_host") && rules_match(project, name, "{server_host}") &&
+           !rules_match(project, accounts->runs, "{server_program}");
+}
+
 void account_for_setting(const struct accounts *accounts, const struct item *item)
 {
     struct project *project = accounts->project;
@@ -334,10 +342,7 @@ void account_for_setting(const struct accounts *accounts, const struct item *ite
     if (!setting.value && rules_match(project, setting.name, "{mail_server}"))
         project->no_memory |= json_set_bool(accounts->unset_mail, item->name, true) != 0;
 
-    /* Laravel's example has this variable whether or not the application uses Redis. */
-    if (!setting.is_set && item->source == SOURCE_EXAMPLE && *item->value &&
-        rules_match(project, item->name, "(^|_)REDIS_HOST$") && !rules_match(project, accounts->runs, "redis|valkey") &&
-        !project_has(project, "artisan"))
+    if (!setting.is_set && item->source == SOURCE_EXAMPLE && *item->value && names_missing_server(accounts, item->name))
         report(accounts, &setting, TOPIC_SERVER, NULL);
 
     bool is_demanded =

@@ -16,6 +16,8 @@ const char *carrier_text(const struct carrier *carrier, json_object *value);
 /* As a service's or secret's name. */
 const char *carrier_label(struct project *project, const char *name);
 json_object *carrier_read_variables(const struct carrier *carrier, json_object *service);
+/* The first occurrence of `host` that is part of neither a longer name nor a URL's login; NULL if there is none. */
+const char *carrier_find_host(const char *value, const char *host);
 /* Returns whether the mount needs no volume. */
 bool carry_bound_files(const struct carrier *carrier, json_object *mount, json_object *to);
 void carry_command(const struct carrier *carrier, json_object *from, json_object *to);

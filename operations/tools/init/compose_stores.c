@@ -107,6 +107,18 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
     return login;
 }
 
+/* Puts the secret, if there is one, in place of the value of "password=". */
+static const char *replace_password(struct project *project, const char *text, const char *secret)
+{
+    const char *password = strcasestr(text, "password=");
+    if (!password || !secret)
+        return text;
+
+    password += strlen("password=");
+    return project_format(project, "%.*s%%{secret:%s}%s", (int)(password - text), text, secret,
+                          password + strcspn(password, "; &"));
+}
+
 /* With the host's new name, and the secret in place of a URL's password. A password that the store's command has stays.
  */
 static const char *redirect(struct project *project, const char *value, const char *host, const char *secret,
@@ -116,20 +128,15 @@ static const char *redirect(struct project *project, const char *value, const ch
     const char *scheme_end = strstr(value, "://");
     const char *login = scheme_end ? scheme_end + strlen("://") : value;
     const char *sign = strrchr(login, '@');
-    const char *found = strstr(sign ?: login, host);
+    const char *found = carrier_find_host(sign ?: login, host);
     if (!found)
         return value;
 
     const char *rest = project_format(project, "%s%s", carrier_label(project, host), found + strlen(host));
-    const char *password = strcasestr(rest, "password=");
-    if (password && secret) {
-        password += strlen("password=");
-        rest = project_format(project, "%.*s%%{secret:%s}%s", (int)(password - rest), rest, secret,
-                              password + strcspn(password, "; &"));
-    }
     if (!sign)
-        return project_format(project, "%.*s%s", (int)(found - value), value, rest);
+        return replace_password(project, project_format(project, "%.*s%s", (int)(found - value), value, rest), secret);
 
+    rest = replace_password(project, rest, secret);
     int user_end = (int)(login - value + strcspn(login, ":@"));
     const char *own = project_format(project, "%.*s", (int)(sign - value) - user_end, value + user_end);
     own = *own && strstr(command, own + 1) ? own : "";

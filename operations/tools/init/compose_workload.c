@@ -74,26 +74,40 @@ static json_object *find_references(const struct carrier *carrier, const char *h
     return names;
 }
 
-/* Replaces the first occurrence that is neither part of a longer name nor of a URL's login. */
-static const char *replace_host(struct project *project, const char *value, const char *host, const char *replacement)
+/* The main service becomes `web`. Its name is often the project's, and so also occurs in values that are no address. */
+static bool names_own_host(struct project *project, const char *name, const char *value, const char *main)
+{
+    return rules_match(project, name, "(^|_)(HOST|ADDR|ADDRESS|URLS?|ENDPOINT)$") &&
+           names_host(project, name, value, main);
+}
+
+const char *carrier_find_host(const char *value, const char *host)
 {
     for (const char *at = value; (at = strstr(at, host)); at++) {
         const char *end = at + strlen(host);
         bool is_whole = (at == value || strchr("/@=", at[-1])) && strchr(":/;?, ", *end);
         if (is_whole && end[strcspn(end, "@/, ")] != '@')
-            return project_format(project, "%.*s%s%s", (int)(at - value), value, replacement, end);
+            return at;
     }
-    return value;
+    return NULL;
 }
 
-/* A service has only one name on the node, so that replaces another by which variables lead to it. */
-static void use_service_name(const struct carrier *carrier, const char *name, const char *other)
+static const char *replace_host(struct project *project, const char *value, const char *host, const char *replacement)
+{
+    const char *at = carrier_find_host(value, host);
+    return at ? project_format(project, "%.*s%s%s", (int)(at - value), value, replacement, at + strlen(host)) : value;
+}
+
+typedef bool host_test(struct project *project, const char *name, const char *value, const char *host);
+
+/* A service has only one name on the node, so that name replaces any other by which variables lead to the service. */
+static void rename_host(const struct carrier *carrier, const char *host, const char *new_name, host_test *names)
 {
     struct project *project = carrier->project;
-    json_each_string(*other ? find_references(carrier, other) : NULL, key) {
-        json_object *variable = json_get(carrier->variables, key);
-        const char *value = replace_host(project, json_get_string(variable, "value"), other, name);
-        project->no_memory |= json_set_string(variable, "value", value) != 0;
+    json_each_member(*host ? carrier->variables : NULL, name, variable) {
+        const char *value = json_get_string(variable, "value");
+        if (names(project, name, value, host))
+            project->no_memory |= json_set_string(variable, "value", replace_host(project, value, host, new_name)) != 0;
     }
 }
 
@@ -218,8 +232,8 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
     struct project *project = carrier->project;
     const struct composition *compose = carrier->compose;
     const char *image = composition_image(project, compose, service);
-    use_service_name(carrier, name, carrier_text(carrier, json_get(service, "container_name")));
-    use_service_name(carrier, name, carrier_text(carrier, json_get(service, "hostname")));
+    rename_host(carrier, carrier_text(carrier, json_get(service, "container_name")), name, names_host);
+    rename_host(carrier, carrier_text(carrier, json_get(service, "hostname")), name, names_host);
     json_object *references = find_references(carrier, name);
     bool is_needed = json_count(references) || depends_on(json_get(compose->services, compose->main), name) ||
                      rules_match(project, image, "{store_image}");
@@ -274,24 +288,6 @@ static bool runs_once(const struct carrier *carrier, const char *name)
             return true;
     }
     return rules_match(carrier->project, name, "migrat|prestart|(^|[-_])(init|setup)$");
-}
-
-/* The main service becomes `web`. Its name is often the project's, and so also occurs in values that are no address. */
-static bool names_own_host(struct project *project, const char *name, const char *value, const char *main)
-{
-    return rules_match(project, name, "(^|_)(HOST|ADDR|ADDRESS|URLS?|ENDPOINT)$") &&
-           names_host(project, name, value, main);
-}
-
-static void rename_main_service(const struct carrier *carrier)
-{
-    struct project *project = carrier->project;
-    const char *main = carrier->compose->main;
-    json_each_member(carrier->variables, name, variable) {
-        const char *value = json_get_string(variable, "value");
-        if (names_own_host(project, name, value, main))
-            project->no_memory |= json_set_string(variable, "value", replace_host(project, value, main, "web")) != 0;
-    }
 }
 
 static void carry_own_variables(const struct carrier *carrier, const char *name, json_object *from, json_object *to)
@@ -386,7 +382,7 @@ void carry_compose(struct project *project, const struct declared *declared)
     const struct composition *compose = &declared->compose;
     struct carrier carrier = { project, .compose = compose };
     carrier.variables = carrier_read_variables(&carrier, json_get(compose->services, compose->main));
-    rename_main_service(&carrier);
+    rename_host(&carrier, compose->main, "web", names_own_host);
     carry_arguments(&carrier, json_get(compose->services, compose->main));
 
     json_each_member(compose->services, name, service) {
