@@ -77,6 +77,7 @@ rm -r "$test_dir/memories-server"
 program memories-server '\076'
 program memories-gateway '\076'
 program memories-worker/memories-worker '\076'
+program memories-worker/haproxy '\076'
 # one EXIT_CODE TOPOLOGY KEYS
 one() {
     printf '{%s}' "$3" >"$test_dir/one.yaml"
@@ -117,6 +118,7 @@ contains "$err" "use the same CPU architecture for all nodes"
 swarm 3 validate aws "$arm, $with_models"
 contains "$err" "service memories-worker, which is included with memories, is for x86_64 CPUs, and worker-1 is arm64"
 program arm64/memories-worker/memories-worker '\267'
+program arm64/memories-worker/haproxy '\267'
 swarm 0 validate aws "$arm, $with_models"
 one 0 standalone "$arm, $with_models"
 

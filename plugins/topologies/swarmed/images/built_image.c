@@ -58,6 +58,19 @@ static int32_t require_gdal(struct memories_call *call, json_object *request, js
                        "the configured server.sources need GDAL, but the worker was built without GDAL");
 }
 
+/* The worker's image has its own /usr, so it can't use the node's HAProxy as the other built-in images can. */
+static int32_t require_haproxy(struct memories_call *call, json_object *request, json_object *service)
+{
+    const char *root = builtin_path(call, request, service, WORKER_NAME);
+    const char *path = root ? plugin_format(call, "%s/haproxy", root) : NULL;
+    if (!path || !access(path, F_OK))
+        return path ? MEMORIES_OK : plugin_no_memory(call);
+    return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.server",
+                       "run: apt-get install haproxy; if memories was built from its sources, then build and install "
+                       "it again",
+                       "in a swarm, the server's worker needs a copy of this machine's HAProxy, which is missing");
+}
+
 int32_t built_image_pin(struct memories_call *call, json_object *request, json_object *service, const char **installed,
                         json_object *result)
 {
@@ -69,6 +82,8 @@ int32_t built_image_pin(struct memories_call *call, json_object *request, json_o
     }
     if (!code && !kept && json_get_bool(service, "needs_gdal", false))
         code = require_gdal(call, request, service);
+    if (!code && !kept && json_says(service, "name", WORKER_NAME))
+        code = require_haproxy(call, request, service);
     if (code)
         return code;
     json_object *pinned = json_set_new_object(json_ensure_object(result, "pinned"), json_get_string(service, "name"));

@@ -22,7 +22,8 @@ static void set_up(void)
     swarmed_set_up();
     ck_assert(!chdir(getenv("MEMORIES_IMAGE_DIR")));
     ck_assert(!system("mkdir memories-worker && echo 1 | tee memories-worker/memories-worker memories-worker/has-gdal "
-                      "one two three >/dev/null && seq 1000 >large && echo '[\"link\",\"a\",\"b\"]' >manifest"));
+                      "memories-worker/haproxy one two three >/dev/null && "
+                      "seq 1000 >large && echo '[\"link\",\"a\",\"b\"]' >manifest"));
     swarmed_set_request("{'bundle_files':{'bundle:one':'one','bundle:two':'two','bundle:three':'three',"
                         "'bundle:large':'large'},"
                         "'bundle_directories':{'bundle:llama':{'manifest':'manifest','objects':'.'}}}");
@@ -141,6 +142,15 @@ START_TEST(sources_need_a_worker_with_gdal)
 }
 END_TEST
 
+START_TEST(the_worker_needs_haproxy_in_its_folder)
+{
+    swarmed_open(1, 1, SOURCES(MAP("a", "one")));
+    swarmed_set_request("{'pin':true}");
+    ck_assert(!unlink("memories-worker/haproxy"));
+    expect_in(swarmed_fails(swarmed->converge, MEMORIES_UNSUPPORTED)->hint, "apt-get install haproxy");
+}
+END_TEST
+
 START_TEST(a_model_is_only_in_its_nodes_network)
 {
     swarmed_open_formed(1, 2, MODEL("'program':'bundle:llama'"));
@@ -182,6 +192,7 @@ int main(void)
     tcase_add_test(tests, a_lost_bundle_changes_no_service);
     tcase_add_test(tests, images_of_a_change_that_has_failed_go);
     tcase_add_test(tests, sources_need_a_worker_with_gdal);
+    tcase_add_test(tests, the_worker_needs_haproxy_in_its_folder);
     tcase_add_test(tests, a_model_is_only_in_its_nodes_network);
     tcase_add_test(tests, a_models_file_lies_on_the_image_that_is_pulled);
     suite_add_tcase(suite, tests);
