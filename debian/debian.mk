@@ -58,6 +58,7 @@ EXTRA_DIST += %D%/source/options
 EXTRA_DIST += %D%/tests/control
 EXTRA_DIST += %D%/tests/library
 EXTRA_DIST += %D%/tests/notes
+EXTRA_DIST += %D%/tests/plain
 EXTRA_DIST += scripts/packages/build.sh
 EXTRA_DIST += scripts/packages/check.sh
 EXTRA_DIST += scripts/packages/life.sh

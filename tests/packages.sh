@@ -43,6 +43,12 @@ grep -v '^#' "$srcdir/tests/abi/symbols.list" | sort >"$test_dir/exported"
 sed -n 's/^ \(memories_.*\)@.*/\1/p' "$debian/libmemories-core0.symbols" | sort | diff "$test_dir/exported" - ||
     fail "debian/libmemories-core0.symbols differs from tests/abi/symbols.list"
 
+# ---- No package brings another that starts a service ----
+
+awk '/^[A-Z]/ { field = $1 } !/^#/ && field ~ /^(Pre-Depends|Depends|Recommends):/' "$debian/control" >"$test_dir/brought"
+lacks haproxy "$test_dir/brought"
+lacks etcd-server "$test_dir/brought"
+
 # ---- Each plugin has a package, which is named when it is missing ----
 
 # An installation of the test's own, which can lack things whatever is in the configured prefix.

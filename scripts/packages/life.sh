@@ -136,7 +136,7 @@ download() {
     get update
     get install --download-only /release/*.deb
     # shellcheck disable=SC2086 # a list of words
-    get install --download-only --reinstall $packages curl libgomp1 libpcre2-8-0 pebble redis-server
+    get install --download-only --reinstall $packages curl etcd-server haproxy libgomp1 libpcre2-8-0 pebble redis-server
 }
 
 smallest_installation() {
@@ -153,10 +153,12 @@ smallest_installation() {
     echo hello >site/index.html
     echo '{topology: standalone, provider: local, config: {isolation: process, network: {load_balancer: true},
         workload: {directory: site, ports: [8080], command: [python3, -m, http.server, -b, "%a", -d, "%p", "8080"]}}}' >site.yaml
+    refused 'apt-get install haproxy' memories deploy site.yaml --name site
+    get install --no-install-recommends haproxy
     run memories deploy site.yaml --name site
     (eval "$(memories env site)" && curl -fsS "$MEMORIES_ENDPOINT") | grep hello || fail "the site does not answer"
     run memories delete site
-    get purge --autoremove memories memories-gateway
+    get purge --autoremove haproxy memories memories-gateway
 }
 
 usual_installation() {
@@ -165,6 +167,12 @@ usual_installation() {
     for package in ca-certificates memories-gateway memories-provider-ssh memories-server memories-topology-postgres openssh-client; do
         dpkg-query --show $package | grep '[0-9]' || fail "$package is not installed"
     done
+    run /debs/tests/plain
+
+    say "Nodes on this machine need HAProxy and etcd, and the images then get a copy of HAProxy"
+    echo '{topology: consensus, provider: local, config: {server: {}, network: {load_balancer: true}}}' >three.yaml
+    refused 'apt-get install etcd-server' memories deploy three.yaml
+    get install haproxy
     tar -xOf $images/memories-server.tar --wildcards '*/layer.tar' | tar -t ./haproxy ./usr/share/doc/haproxy/copyright
     tar -xOf $images/memories-gateway.tar --wildcards '*/layer.tar' | tar -t ./lego
 
@@ -201,6 +209,13 @@ triggers() {
     ! grep -q "^Assembling $images/memories-server.tar" apt.log || fail "the image has no libltdl, and was assembled"
     get install --reinstall libgomp1
     grep -q "^Assembling $images/memories-worker" apt.log || fail "the worker's folder has the former libgomp"
+
+    say "It also follows the removal and the installation of HAProxy"
+    get purge haproxy
+    run /debs/tests/plain
+    [ ! -e $images/memories-worker/haproxy ] || fail "the worker's folder still has HAProxy"
+    get install haproxy
+    [ -x $images/memories-worker/haproxy ] || fail "the worker's folder has no HAProxy"
 }
 
 # The last release was built for /usr: its files get the places of the default prefix, and variables lead to them.
@@ -233,10 +248,9 @@ from_usr_local() {
 last_release() {
     say "Deployments and agents of the last release's packages"
     # shellcheck disable=SC2086 # a list of words
-    get purge --autoremove $packages
+    get purge --autoremove $packages haproxy
     rm -rf .local/state/memories
     get install /release/*.deb pebble redis-server
-    echo '{topology: consensus, provider: local, config: {server: {}, network: {load_balancer: true}}}' >three.yaml
     cp -R /usr/share/doc/memories/examples/application shop
     sed -i 's/^ThreadingHTTPServer/Handler.do_POST = lambda self: (self.rfile.read(int(self.headers["Content-Length"])), self.do_GET())\n&/' \
         shop/app/server.py
@@ -269,6 +283,8 @@ upgrade() {
         [ "$(dpkg-query --show --showformat '${Version}' "$package")" = "$(dpkg-deb --field /debs/memories_*.deb Version)" ] ||
             fail "the upgrade has not brought $package"
     done
+    [ "$(apt-mark showauto etcd-server haproxy | wc -l)" = 2 ] || fail "the last release has not brought etcd-server and haproxy"
+    ! apt-get --simulate autoremove | grep -E '^Remv (etcd-server|haproxy) ' || fail "autoremove takes what the nodes need"
     for pid in $(agents); do
         [ "$(readlink "/proc/$pid/exe")" = /usr/libexec/memories/memories-agent ] || fail "the agent $pid is not a new one"
     done
