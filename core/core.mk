@@ -1,6 +1,8 @@
 # The kernel. libcore.la needs nothing of operations/; core/library.mk makes the installed library of both.
 # Not libcurl: it is loaded when it is needed (core/http/curl.h).
-core_libs = core/libcore.la $(JSON_C_LIBS) $(SQLITE_LIBS) $(OPENSSL_LIBS) $(LTDL_LIBS) -lpthread -lm
+# scripts/portable/build.sh overrides core_crypto_libs.
+core_crypto_libs = $(OPENSSL_LIBS)
+core_libs = core/libcore.la $(JSON_C_LIBS) $(SQLITE_LIBS) $(core_crypto_libs) $(LTDL_LIBS) -lpthread -lm
 
 core_sources =
 include core/base/base.mk

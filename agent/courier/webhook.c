@@ -11,6 +11,7 @@
 #include "agent/courier/courier.h"
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
+#include "common/product/bundle.h"
 
 static size_t ignore_body(char *bytes, size_t size, size_t count, void *unused)
 {
@@ -73,12 +74,19 @@ static enum outcome perform(CURL *easy, bool has_body)
     return OUTCOME_FAILED;
 }
 
+static bool set_ca_file(CURL *easy)
+{
+    AUTO_FREE char *file = bundle_ca_file(BUNDLE_CURL_CA_FILE);
+    return !file ||
+           (!curl_easy_setopt(easy, CURLOPT_CAINFO, file) && !curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, file));
+}
+
 enum outcome webhook_send(const char *url, const char *key, const char *body, int timeout_ms)
 {
     CURL *easy = curl_global_init(CURL_GLOBAL_DEFAULT) ? NULL : curl_easy_init();
     struct curl_slist *headers = easy && body ? headers_new(key) : NULL;
     enum outcome outcome = OUTCOME_FAILED;
-    if (!easy || (body && !headers) || curl_easy_setopt(easy, CURLOPT_URL, url) ||
+    if (!easy || (body && !headers) || !set_ca_file(easy) || curl_easy_setopt(easy, CURLOPT_URL, url) ||
         curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") ||
         (is_on_this_machine(url) && curl_easy_setopt(easy, CURLOPT_PROXY, "")) ||
         curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) ||

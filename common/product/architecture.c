@@ -7,12 +7,25 @@
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/text.h"
+#include "common/product/bundle.h"
 #include "common/product/installation.h"
+#include "common/product/names.h"
+
+const char *architecture_own(void)
+{
+    struct utsname system;
+    if (uname(&system))
+        return NULL;
+    if (!strcmp(system.machine, "aarch64"))
+        return "arm64";
+    return !strcmp(system.machine, "x86_64") ? "x86_64" : NULL;
+}
 
 bool architecture_has(const char *architecture, const char *name)
 {
@@ -46,4 +59,16 @@ char *architecture_remedy(const char *architecture)
     AUTO_FREE char *written = path ? fs_read(AT_FDCWD, path, PATH_MAX, NULL) : NULL;
     const char *command = written ? written : "sudo apt-get install memories-server-cross";
     return text_format("install the build for %s with `%.*s`", architecture, (int)strcspn(command, "\n"), command);
+}
+
+char *architecture_package_remedy(const char *architecture, const char *package)
+{
+    if (!bundle_exists())
+        return text_format(MISSING_PACKAGE_HINT, package);
+    if (strcmp(package, WORKER_NAME))
+        return strdup("unpack the tarball of memories again");
+
+    return text_format("unpack " WORKER_NAME "-" PACKAGE_VERSION
+                       "-%s.tar.xz in the same directory as the tarball of memories",
+                       architecture ? architecture : architecture_own());
 }

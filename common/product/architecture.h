@@ -9,6 +9,9 @@
 
 #include <stdbool.h>
 
+/* "x86_64" or "arm64". NULL for one that the kernel and images may name differently, such as armv7l and arm. */
+const char *architecture_own(void);
+
 /* Whether the directory of this architecture has the file or folder. architecture: may be NULL. */
 bool architecture_has(const char *architecture, const char *name);
 
@@ -20,5 +23,9 @@ const char *architecture_of_program(const char *path);
 
 /* How to add the programs for this architecture, with the command that fits the installation. New string, or NULL. */
 char *architecture_remedy(const char *architecture);
+
+/* How to add a missing program for nodes, by the name of its package. New string, or NULL. architecture: may be NULL.
+ */
+char *architecture_package_remedy(const char *architecture, const char *package);
 
 #endif

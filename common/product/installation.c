@@ -122,6 +122,11 @@ struct installed_directory installed_examples(void)
     return absolute_or_locate("MEMORIES_EXAMPLE_DIR", EXAMPLEDIR);
 }
 
+struct installed_directory installed_bundle(void)
+{
+    return locate(LIBDIR "/memories/bundled");
+}
+
 struct installed_directory installed_plugins(void)
 {
     return locate(PLUGINDIR);

@@ -35,6 +35,9 @@ struct installed_directory installed_templates(void);
 /* Of the examples that the trial deploys; or MEMORIES_EXAMPLE_DIR, if that is absolute. */
 struct installed_directory installed_examples(void);
 
+/* Of the libraries and programs that only the portable tarball has, see bundle.h. */
+struct installed_directory installed_bundle(void);
+
 /* MEMORIES_PLUGIN_PATH is a list, which the loader reads. */
 struct installed_directory installed_plugins(void);
 /* "KIND-NAME" of each plugin that has a package memories-KIND-NAME, and then NULL; made of debian/control. */

@@ -13,7 +13,7 @@ base_sources += %D%/backup_name.c %D%/backup_name.h %D%/packages.c %D%/packages.
 # The only code that knows the configured directories. Each program, library and plugin that asks for them has a copy.
 noinst_LTLIBRARIES += common/product/libinstallation.la
 common_product_libinstallation_la_SOURCES = %D%/architecture.c %D%/architecture.h %D%/installation.c %D%/installation.h \
-	%D%/omission.c %D%/omission.h
+	%D%/bundle.c %D%/bundle.h %D%/omission.c %D%/omission.h
 common_product_libinstallation_la_CPPFLAGS = $(AM_CPPFLAGS) -DPREFIX='"$(prefix)"' -DBINDIR='"$(bindir)"' -DLIBDIR='"$(libdir)"' \
 	-DPKGLIBEXECDIR='"$(pkglibexecdir)"' -DPLUGINDIR='"$(plugindir)"' -DIMAGEDIR='"$(imagedir)"' \
 	-DTEMPLATEDIR='"$(kitdir)/sdk/templates"' -DEXAMPLEDIR='"$(pkgdatadir)/examples"'

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/product/bundle.h"
 #include "core/base/error.h"
 
 #define CONNECT_TIMEOUT_MS 10000
@@ -119,8 +120,14 @@ static int set_identity(struct transfer *transfer, const struct memories_http_re
                         const struct http_identity *identity, memories_error **error)
 {
     CURL *easy = transfer->easy;
+    AUTO_FREE char *ca_file = bundle_ca_file(BUNDLE_CURL_CA_FILE);
+    if (ca_file)
+        curl.easy_setopt(easy, CURLOPT_PROXY_CAINFO, ca_file);
+    if (ca_file && !request->identity)
+        curl.easy_setopt(easy, CURLOPT_CAINFO, ca_file);
     if (!request->identity)
         return 0;
+
     if (strcmp(request->identity, "deployment") != 0 || !identity)
         return error_set(error, MEMORIES_INVALID, "the TLS identity \"%s\" is not available", request->identity);
     set_blob(easy, CURLOPT_CAINFO_BLOB, identity->ca_certificate);

@@ -1,9 +1,13 @@
 /* step.c - runs a step of node/archiver/steps.py, see step.h */
 #include "operations/archiver/step.h"
 
+#include <errno.h>
+#include <paths.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 
+#include "common/product/bundle.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/node_data.h"
@@ -73,6 +77,35 @@ static int explain(const struct archiver_step *step, struct child_result *result
     return MEMORIES_FAILED;
 }
 
+/* A step on this machine falls back on the bundled programs. Returns the words that precede its command, or NULL. */
+static json_object *bundle_words(void)
+{
+    AUTO_JSON json_object *words = json_object_new_array();
+    AUTO_FREE char *programs = bundle_programs();
+    if (!words || !programs)
+        return STEAL(words);
+
+    const char *path = getenv("PATH");
+    AUTO_FREE char *ca_file = getenv("SSL_CERT_FILE") ? NULL : bundle_ca_file(BUNDLE_OPENSSL_CA_FILE);
+    bool failed = json_add_string(words, "env") ||
+                  json_add_format(words, "PATH=%s:%s", path && *path ? path : _PATH_DEFPATH, programs) ||
+                  (ca_file && json_add_format(words, "SSL_CERT_FILE=%s", ca_file));
+    return failed ? NULL : STEAL(words);
+}
+
+/* Returns 0 or an errno value, as child_run does. */
+static int run_here(struct child child, struct child_result *result)
+{
+    AUTO_JSON json_object *words = bundle_words();
+    for (const char *const *word = child.arguments; words && *word; word++)
+        if (json_add_string(words, *word))
+            return ENOMEM;
+
+    AUTO_FREE const char **arguments = words ? child_arguments(words) : NULL;
+    child.arguments = arguments;
+    return arguments ? child_run(&child, result) : ENOMEM;
+}
+
 int archiver_step_run(struct archiver_step *step, memories_error **error)
 {
     if (care_put_archive_identity(step->request, step->session ? step->session->record : NULL))
@@ -97,7 +130,7 @@ int archiver_step_run(struct archiver_step *step, memories_error **error)
                                  .user_data = &reading,
                                  .cancel = &step->context->cancel };
     struct child_result result;
-    int number = child_run(&child, &result);
+    int number = step->session ? child_run(&child, &result) : run_here(child, &result);
     text_wipe(&request);
     buffer_clear(&reading.line);
     if (number)

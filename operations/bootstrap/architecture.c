@@ -4,9 +4,9 @@
 
 #include <fnmatch.h>
 #include <string.h>
-#include <sys/utsname.h>
 
 #include "common/product/architecture.h"
+#include "common/product/bundle.h"
 #include "common/product/gateway.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
@@ -20,15 +20,6 @@ struct knowledge {
     const char *own;     /* of this machine, if the nodes run on it; else NULL */
     bool needs_programs; /* the nodes are new, and have only what is shipped to them */
 };
-
-/* NULL: one for which the kernel and images may have different names, such as armv7l and arm. */
-static const char *own_architecture(void)
-{
-    struct utsname system;
-    if (uname(&system))
-        return NULL;
-    return !strcmp(system.machine, "x86_64") ? "x86_64" : !strcmp(system.machine, "aarch64") ? "arm64" : NULL;
-}
 
 static const char *by_machine_type(json_object *rules, const char *type)
 {
@@ -56,7 +47,7 @@ static struct knowledge gather_knowledge(json_object *description, json_object *
     json_object *rules = json_get_object(description, "architecture");
     return (struct knowledge){ .rules = rules,
                                .chosen = json_get_object(choices, "nodes"),
-                               .own = json_get_bool(rules, "of_this_machine", false) ? own_architecture() : NULL };
+                               .own = json_get_bool(rules, "of_this_machine", false) ? architecture_own() : NULL };
 }
 
 const char *architecture_expected(json_object *spec, json_object *description, json_object *choices)
@@ -182,6 +173,18 @@ static int tell_lack(const struct shipped *shipped, int code, const char *proble
     return code;
 }
 
+static char *remedy_for_other(const struct shipped *shipped, const char *architecture)
+{
+    if (bundle_exists())
+        return architecture_package_remedy(architecture, shipped->name);
+
+    /* A build without a sysroot, like that of Debian's packages, has all but the worker. */
+    if (shipped->is_folder && architecture_has(architecture, GATEWAY_PROGRAM))
+        return text_format("copy the build for %s CPUs as described in docs/sdk/installing-from-source.md",
+                           architecture);
+    return architecture_remedy(architecture);
+}
+
 static int check_shipped(const struct knowledge *known, json_object *node, const struct shipped *shipped,
                          json_object *notes, memories_error **error)
 {
@@ -192,22 +195,18 @@ static int check_shipped(const struct knowledge *known, json_object *node, const
         return path ? 0 : error_no_memory(error);
     const char *built_for = architecture_of_program(path), *what = text_after(name, "memories-");
     if (!built_for)
-        built_for = own_architecture();
+        built_for = architecture_own();
     if (has && built_for && strcmp(has, built_for)) {
         AUTO_FREE char *machine = describe_machine(known, node);
         AUTO_FREE char *problem = machine ? text_format(FOR_OTHER, what ? what : name, built_for, machine, has) : NULL;
-        /* A build without a sysroot, like that of Debian's packages, has all but the worker. */
-        AUTO_FREE char *remedy =
-            shipped->is_folder && architecture_has(has, GATEWAY_PROGRAM)
-                ? text_format("copy the build for %s CPUs as described in docs/sdk/installing-from-source.md", has)
-                : architecture_remedy(has);
+        AUTO_FREE char *remedy = remedy_for_other(shipped, has);
         AUTO_FREE char *hint = offer_types(known, remedy, built_for);
         return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
     }
     if (!known->needs_programs || !access(path, F_OK))
         return 0;
     AUTO_FREE char *problem = text_format(MISSING_PACKAGE "%s needs", name, json_get_string(node, "name"));
-    AUTO_FREE char *hint = text_format(MISSING_PACKAGE_HINT, name);
+    AUTO_FREE char *hint = architecture_package_remedy(has, name);
     return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
 }
 
@@ -249,7 +248,7 @@ int architecture_check(json_object *config, json_object *spec, json_object *desc
 
 int architecture_tell_lacking(json_object *request)
 {
-    const char *other = text_equals(own_architecture(), "arm64") ? "x86_64" : "arm64";
+    const char *other = text_equals(architecture_own(), "arm64") ? "x86_64" : "arm64";
     AUTO_FREE char *remedy = architecture_has(other, GATEWAY_PROGRAM) ? NULL : architecture_remedy(other);
     return remedy && json_set_string(json_set_new_object(request, "lacking"), other, remedy);
 }

@@ -41,7 +41,9 @@ static int pack_for_node(struct own_programs *programs, memories_context *contex
         /* Each comes in a package of its own name. */
         error_set(error, MEMORIES_UNSUPPORTED, MISSING_PACKAGE "a node needs", name);
         error_cause(error, "there is no %s", path);
-        error_hint(error, MISSING_PACKAGE_HINT, name);
+        AUTO_FREE char *remedy = architecture_package_remedy(architecture, name);
+        if (remedy)
+            error_hint(error, "%s", remedy);
         return MEMORIES_UNSUPPORTED;
     }
     int failed = path ? pack_once(programs, path, context, error) : error_no_memory(error);

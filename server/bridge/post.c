@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/product/bundle.h"
 #include "server/mcp/protocol.h"
 
 #define ANSWER_BYTES_MAX ((size_t)64 << 20)
@@ -49,10 +50,14 @@ static bool aim(CURL *transfer, const struct target *target)
 #if CURL_AT_LEAST_VERSION(7, 87, 0)
     curl_easy_setopt(transfer, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* a rotation rewrites the file */
 #endif
+    AUTO_FREE char *system_file = bundle_ca_file(BUNDLE_CURL_CA_FILE);
+    const char *ca_file = target->authority ? target->authority : system_file;
     if (target->authority)
         curl_easy_setopt(transfer, CURLOPT_CAPATH, NULL);
+
     return !curl_easy_setopt(transfer, CURLOPT_URL, target->url) &&
-           !(target->authority && curl_easy_setopt(transfer, CURLOPT_CAINFO, target->authority)) &&
+           !(ca_file && curl_easy_setopt(transfer, CURLOPT_CAINFO, ca_file)) &&
+           !(system_file && curl_easy_setopt(transfer, CURLOPT_PROXY_CAINFO, system_file)) &&
            !(target->is_loopback && curl_easy_setopt(transfer, CURLOPT_PROXY, ""));
 }
 

@@ -51,33 +51,48 @@ static void check_isolations(struct doctor *doctor)
                 &problem);
 }
 
+static const struct program {
+    const char *name, *package, *user;
+} programs[] = {
+    { "python3", "python3", "a workload" },
+    { "etcd", "etcd-server", "topology consensus" },
+    { "dockerd", "docker.io", "topology swarmed" },
+    { "patroni", "patroni", "topology postgres" },
+    { "pg_ctlcluster", "postgresql", "workload.database" },
+    { "redis-server", "redis-server", "workload.cache" },
+    { "podman", "podman", "a workload with an image or a Dockerfile" },
+    { "pgbackrest", "pgbackrest", "backup.archive" },
+    { "restic", "restic", "backup.archive" },
+    { "haproxy", "haproxy", "network.load_balancer" },
+    { "lego", "lego", "network.domain" },
+    { "memories-gateway", "memories-gateway", "a domain, a load balancer or a service named web" },
+    { "memories-server", "memories-server", "the Memories Server" },
+};
+
+static void check_program(struct doctor *doctor, const struct program *program, const char *search_path)
+{
+    AUTO_FREE char *path = local_program_find(program->name, search_path);
+    struct omission omission;
+    if (omission_of_program(program->name, &omission))
+        doctor_add(doctor, program->name, "warning", omission.problem, omission.hint);
+    else if (path)
+        doctor_add(doctor, program->name, "ok", path, NULL);
+    else
+        doctor_add(doctor, program->name, "warning",
+                   plugin_format(doctor->call, "is not installed, but %s requires it", program->user),
+                   plugin_format(doctor->call, "install it: apt-get install %s", program->package));
+}
+
 static int32_t examine(struct doctor *doctor, void *local)
 {
-    static const struct {
-        const char *program, *package, *user;
-    } programs[] = { { "etcd", "etcd-server", "topology consensus" },
-                     { "dockerd", "docker.io", "topology swarmed" },
-                     { "haproxy", "haproxy", "network.load_balancer" },
-                     { "lego", "lego", "network.domain" },
-                     { "memories-gateway", "memories-gateway", "a domain, a load balancer or a service named web" },
-                     { "memories-server", "memories-server", "the Memories Server" } };
     AUTO_FREE char *search_path = node_search_path();
     if (!search_path)
         return plugin_no_memory(doctor->call);
+
     check_machine(doctor, local);
     check_isolations(doctor);
-    for (size_t i = 0; i < ARRAY_COUNT(programs); i++) {
-        AUTO_FREE char *path = local_program_find(programs[i].program, search_path);
-        struct omission omission;
-        if (omission_of_program(programs[i].program, &omission))
-            doctor_add(doctor, programs[i].program, "warning", omission.problem, omission.hint);
-        else if (path)
-            doctor_add(doctor, programs[i].program, "ok", path, NULL);
-        else
-            doctor_add(doctor, programs[i].program, "warning",
-                       plugin_format(doctor->call, "is not installed, but %s requires it", programs[i].user),
-                       plugin_format(doctor->call, "install it: apt-get install %s", programs[i].package));
-    }
+    for (size_t i = 0; i < ARRAY_COUNT(programs); i++)
+        check_program(doctor, &programs[i], search_path);
     return doctor_tell(doctor);
 }
 

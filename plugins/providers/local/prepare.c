@@ -13,6 +13,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/architecture.h"
+#include "common/product/bundle.h"
+#include "common/product/names.h"
 #include "common/product/own_files.h"
 #include "common/product/rules.h"
 #include "plugins/providers/local/balancer/balancer.h"
@@ -61,7 +64,8 @@ static int note_unreachable_authority(const struct preparation *preparation)
             return 0;
         snprintf(advice, sizeof advice,
                  "after deploying, set `directory` and `resolver` in network.acme to an ACME server and a DNS "
-                 "server at %s (this machine)", here);
+                 "server at %s (this machine)",
+                 here);
     }
     return notes_add(preparation->notes, "config.network.acme",
                      "no certificate can be ordered: nodes that run in namespaces reach neither the internet nor "
@@ -349,7 +353,10 @@ static int32_t check_programs(struct preparation *preparation)
         return missing.path ? refuse_path(&preparation->problem, missing.path) : 0;
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED, "not installed on this machine: %s", missing.programs);
     problem_cause(&preparation->problem, "looked for in %s", search_path);
-    if (missing.packages[0])
+    AUTO_FREE char *tarball = bundle_exists() ? architecture_package_remedy(NULL, WORKER_NAME) : NULL;
+    if (tarball && !strcmp(missing.packages, WORKER_NAME))
+        problem_hint(&preparation->problem, "%s", tarball);
+    else if (missing.packages[0])
         problem_hint(&preparation->problem, "install the missing programs: apt-get install %s", missing.packages);
     else if (missing.hint)
         problem_hint(&preparation->problem, "%s", missing.hint);

@@ -32,6 +32,7 @@ plugins_topologies_consensus_libconsensus_la_CFLAGS = $(plugin_cflags) $(OPENSSL
 
 plugins_topologies_consensus_topology_consensus_la_SOURCES =
 plugins_topologies_consensus_topology_consensus_la_LDFLAGS = $(plugin_ldflags)
+plugins_topologies_consensus_libconsensus_la_LIBADD = common/product/libinstallation.la
 plugins_topologies_consensus_topology_consensus_la_LIBADD = plugins/topologies/consensus/libconsensus.la $(plugin_libs) $(OPENSSL_LIBS)
 CLEANFILES += $(consensus_json:.json=.description.c)
 EXTRA_DIST += $(consensus_json)

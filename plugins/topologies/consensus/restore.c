@@ -17,6 +17,7 @@
 #include "common/base/child.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/bundle.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "sdk/kit/plugin.h"
 
@@ -68,7 +69,7 @@ static int32_t unpack_snapshot(struct cluster *cluster, const struct member *mem
     struct watch watch = { .call = call };
     struct child_result result;
     const char *inner = "/proc/self/fd/3/" INNER;
-    const char *arguments[] = { "etcdutl",
+    const char *arguments[] = { NULL, /* one of the programs below */
                                 "snapshot",
                                 "restore",
                                 file,
@@ -91,10 +92,15 @@ static int32_t unpack_snapshot(struct cluster *cluster, const struct member *mem
                                  .cancel = &watch.is_cancelled,
                                  .has_own_environment = true,
                                  .is_unattended = true };
-    if (child_run(&child, &result) == ENOENT) {
-        arguments[0] = "etcdctl";
-        child_run(&child, &result);
+    AUTO_FREE char *bundled = bundle_programs();
+    const char *programs[] = { "etcdutl", "etcdctl", bundled ? plugin_format(call, "%s/etcdctl", bundled) : NULL,
+                               NULL };
+    for (const char **program = programs; *program; program++) {
+        arguments[0] = *program;
+        if (child_run(&child, &result) != ENOENT)
+            break;
     }
+
     if (result.end == CHILD_WELL)
         return MEMORIES_OK;
     if (plugin_host->cancelled(call))

@@ -41,6 +41,12 @@ const char *builtin_path(struct memories_call *call, json_object *request, json_
     return plugin_copy(call, path);
 }
 
+const char *builtin_remedy(struct memories_call *call, json_object *request, json_object *service, const char *package)
+{
+    AUTO_FREE char *remedy = architecture_package_remedy(architecture_for(request, service), package);
+    return plugin_copy(call, remedy);
+}
+
 const char *builtin_archive(json_object *request, json_object *service)
 {
     if (!service_has_gateway_image(service))

@@ -108,6 +108,8 @@ int32_t built_image_load(struct swarm *swarm, json_object *service, const struct
 
 /* builtin.c: the path of the installation's file or folder that a service's image is made of. NULL: no memory. */
 const char *builtin_path(struct memories_call *call, json_object *request, json_object *service, const char *name);
+/* How to install that file or folder, by the name of its package. NULL: no memory. */
+const char *builtin_remedy(struct memories_call *call, json_object *request, json_object *service, const char *package);
 /* The name of the installation's archive that has the service's image. */
 const char *builtin_archive(json_object *request, json_object *service);
 /* The Debian package that has that archive. */

@@ -102,7 +102,7 @@ int32_t layer_of_programs(struct memories_call *call, json_object *request, json
     *layer = TAR_STREAM(call);
     int error = root ? add_tree(layer, root) : ENOMEM;
     if (error)
-        return plugin_fail_errno(call, error, root, "install the worker's programs: apt-get install memories-worker",
+        return plugin_fail_errno(call, error, root, builtin_remedy(call, request, service, WORKER_NAME),
                                  "can't read the worker's programs, which the server's `sources` and `models` need");
     add_directory(layer, "/run", DIRECTORY_MODE, 0);
     add_directory(layer, "/tmp", S_ISVTX | 0777, 0);
