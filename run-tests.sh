@@ -22,7 +22,7 @@ lint_packages='clang-format shellcheck shfmt flake8 mypy'
 quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml e2fsprogs'
 ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
     python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
-    python3-psycopg2 python3-venv patroni python3-etcd nginx podman crun slirp4netns docker-registry pgbackrest restic'
+    python3-psycopg2 python3-venv patroni python3-etcd nginx podman crun slirp4netns docker-registry pgbackrest restic patchelf'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
     python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java zstd'

@@ -44,7 +44,9 @@ assemble() {
     mkdir "$work/$1/main"
     cp -a "$work/$1/installed/opt/memories" "$prefix"
 
-    python3 -B "$source/scripts/portable/bundle.py" "$prefix" "$work/$1/sysroot"
+    /usr/bin/python3 -B "$source/scripts/portable/bundle.py" "$prefix" "$work/$1/sysroot" >"$work/$1/packages"
+    /usr/bin/python3 -B "$source/scripts/portable/licenses.py" "$prefix/share/doc/memories/bundled" "$work/$1/sysroot" \
+        "$work/copyrights" <"$work/$1/packages"
 
     mkdir "$images"
     for node in $architectures; do cp -a "$work/$node/images" "$images/$node"; done

@@ -18,7 +18,7 @@ esac
 logged() { "$@" >"$work/log" 2>&1 || { tail -n 30 "$work/log" >&2 && fail "$1 failed: see $work/log"; }; }
 
 unpack_sysroot() {
-    "$source/scripts/cross-root.sh" "$sysroot" "$debian" base-files ca-certificates etcd-client libltdl-dev libssl-dev \
+    "$source/scripts/cross-root.sh" "$sysroot" "$debian" base-files etcd-client libltdl-dev libssl-dev \
         libxml2-dev libyaml-dev pgbackrest python3.11 restic zlib1g-dev
     # These files name directories outside of the sysroot.
     find "$sysroot/usr/lib" -name '*.la' -delete

@@ -1,6 +1,7 @@
 """bundle.py PREFIX SYSROOT - copies the libraries and programs that an installation needs into lib/memories/bundled
 
-docs/internals/portable.md explains the choices. The sysroot may be for another architecture, so nothing is run.
+It prints the packages that these come from. The sysroot may be for another architecture, so nothing in it is run.
+docs/internals/portable.md explains the choices.
 """
 import compileall
 import os
@@ -10,7 +11,6 @@ import sys
 from pathlib import Path
 from typing import Iterator
 
-from licenses import write_licenses
 from sysroot import Sysroot, output_of
 
 BUNDLE = "lib/memories/bundled"  # also in common/product/installation.c
@@ -49,12 +49,16 @@ def private_name(soname: str) -> str:
 
 
 class Bundle:
-    def __init__(self, prefix: Path, sysroot: Sysroot) -> None:
+    def __init__(self, prefix: Path, sysroot: Sysroot, triplet: str) -> None:
         self.prefix = prefix
         self.sysroot = sysroot
+        self.triplet = triplet
         self.root = prefix / BUNDLE
         self.libraries = self.root / "lib"
         self.packages: set[str] = set()
+
+    def library(self, soname: str) -> Path:
+        return (self.sysroot.root / "usr/lib" / self.triplet / soname).resolve(strict=True)
 
     def copy(self, source: Path, target: Path) -> None:
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -94,7 +98,7 @@ class Bundle:
             if soname in found or soname.startswith("libmemories-core."):
                 continue
 
-            file = self.sysroot.library(soname)
+            file = self.library(soname)
             if self.sysroot.owner_of(file) not in SYSTEM_PACKAGES:
                 found.add(soname)
                 pending += needed_by(file)
@@ -107,7 +111,7 @@ class Bundle:
 
         for soname in needed:
             target = self.libraries / renamed.get(soname, soname)
-            self.copy(self.sysroot.library(soname), target)
+            self.copy(self.library(soname), target)
             if soname in renamed:
                 output_of("patchelf", "--set-soname", target.name, target)
 
@@ -130,8 +134,7 @@ class Bundle:
 
 def main(prefix: Path, root: Path) -> None:
     core = (prefix / "lib/libmemories-core.so").resolve(strict=True)
-    triplet = TRIPLETS[machine_of(core)]
-    bundle = Bundle(prefix, Sysroot(root, triplet))
+    bundle = Bundle(prefix, Sysroot(root), TRIPLETS[machine_of(core)])
 
     bundle.add_programs()
     bundle.add_python_modules()
@@ -140,8 +143,7 @@ def main(prefix: Path, root: Path) -> None:
     for file in list(dynamic_files(prefix)):
         bundle.relink(file, renamed)
 
-    write_licenses(prefix / "share/doc/memories/bundled", bundle.sysroot, bundle.packages, Sysroot(Path("/"), triplet),
-                   cache=prefix.parent.parent / "copyrights")
+    print(*sorted(bundle.packages), sep="\n")
 
 
 if __name__ == "__main__":

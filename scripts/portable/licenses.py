@@ -1,7 +1,11 @@
-"""Writes the licenses and versions of the third-party software in a portable installation."""
+"""licenses.py DIRECTORY SYSROOT CACHE <PACKAGES - writes the licenses and versions of the bundled software there
+
+PACKAGES is the output of bundle.py. CACHE is a directory for the licenses that have to be downloaded.
+"""
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 from pathlib import Path
 
@@ -55,9 +59,9 @@ def fetch_copyrights(sources: set[str], cache: Path) -> None:
             shutil.copyfile(Path(work, "usr/share/doc", binaries[source], "copyright"), cache / source)
 
 
-def write_licenses(directory: Path, sysroot: Sysroot, names: set[str], host: Sysroot, cache: Path) -> None:
-    """names: the packages of the sysroot whose files are bundled."""
-    origins = {name: sysroot for name in names.union(STATIC)} | {name: host for name in EMBEDDED}
+def main(directory: Path, root: Path, cache: Path) -> None:
+    sysroot, host = Sysroot(root), Sysroot(Path("/"))
+    origins = dict.fromkeys(sys.stdin.read().split() + STATIC, sysroot) | dict.fromkeys(EMBEDDED, host)
     shutil.copytree(sysroot.root / "usr/share/common-licenses", directory / "common-licenses")
 
     rows = []
@@ -74,3 +78,9 @@ def write_licenses(directory: Path, sysroot: Sysroot, names: set[str], host: Sys
         rows.append(f"{source} {version} (source package, linked into a program above)\n")
 
     (directory / "README").write_text(INTRODUCTION + "".join(rows))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 4:
+        sys.exit(__doc__)
+    main(*(Path(argument).resolve() for argument in sys.argv[1:]))

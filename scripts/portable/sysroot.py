@@ -19,18 +19,14 @@ def output_of(*command: object) -> str:
 
 
 class Sysroot:
-    def __init__(self, root: Path, triplet: str) -> None:
+    def __init__(self, root: Path) -> None:
         self.root = root
-        self.libraries = root / "usr/lib" / triplet
         self.owners: dict[str, str] = {}
 
         for listing in sorted((root / "var/lib/dpkg/info").glob("*.list")):
             name = listing.stem.partition(":")[0]
             for line in listing.read_text(errors="replace").splitlines():
                 self.owners[line.removeprefix("/usr")] = name  # /lib and /usr/lib are one directory
-
-    def library(self, soname: str) -> Path:
-        return (self.libraries / soname).resolve(strict=True)
 
     def owner_of(self, file: Path) -> str:
         return self.owners[f"/{file.relative_to(self.root)}".removeprefix("/usr")]

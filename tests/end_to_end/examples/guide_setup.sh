@@ -35,7 +35,7 @@ begin_guide() {
     rm -r "$stage"/*/shop
     become ann
     open_guide docs/guide/install.md
-    [ -n "${MEMORIES_TEST_PACKAGES:-}" ] || instead /usr/share/doc/memories "$srcdir"
+    instead '~/.local/opt/memories/share/doc/memories' "$documents"
     finish_guide
     chmod -R u+w .
     offer_npm_versions

@@ -49,5 +49,5 @@ prepare_world() {
     stand_in_for_pypi 1
     for number in 1 2 3 4; do describe_host $number >"$test_dir/before$number"; done
     forget_host_keys
-    [ -z "${MEMORIES_TEST_PACKAGES:-}" ] || use_packages "$MEMORIES_TEST_PACKAGES"
+    use_chosen_installation
 }

@@ -140,7 +140,7 @@ on_laptop() {
 
 # Of this shell's variables, laptops get only those that lead to the build.
 offer_programs() {
-    [ -z "${MEMORIES_TEST_PACKAGES:-}" ] || use_packages "$MEMORIES_TEST_PACKAGES"
+    use_chosen_installation
     export -p | grep -E ' (PATH|LD_LIBRARY_PATH|MEMORIES_(PLUGIN_PATH|(LIBEXEC|IMAGE|EXAMPLE)_DIR|[A-Z]*_PROGRAM|TEST_WATCHDOG))=' \
         >"$stage/programs.sh"
 }
