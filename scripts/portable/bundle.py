@@ -128,7 +128,7 @@ class Bundle:
         directories = [self.libraries]
         if any(soname.startswith("libmemories-core.") for soname in needed):
             directories.append(self.prefix / "lib")
-        search_path = ":".join(f"$ORIGIN/{os.path.relpath(one, file.parent)}" for one in directories)
+        search_path = ":".join(str(Path("$ORIGIN", os.path.relpath(one, file.parent))) for one in directories)
         output_of("patchelf", "--set-rpath", search_path, file)
 
 
