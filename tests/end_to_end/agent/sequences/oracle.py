@@ -103,6 +103,7 @@ class Outages:
         self.service, self.backups = Silence(passes, OTHER_KEYS), Silence(passes, ())
         self.backup_names: set[str] = set()
         self.backup_seen_s = 0.0
+        self.told_s = 0.0
 
     def service_trouble(self) -> str | None:
         timeout_s = 1 + self.service.lasted_s() / 4
@@ -126,15 +127,21 @@ class Outages:
                 self.service.judge(None)
         return "no backup is made" if self.passes.seconds - self.backup_seen_s > 2 * BACKUP_EVERY_S else None
 
+    def untold_s(self) -> float:
+        """One trouble may follow another without a good pass in between. An incident has covered the first one."""
+        return min(self.passes.unwell_s, self.passes.seconds - self.told_s)
+
     def check_punctuality(self) -> None:
         """What the agent's own passes find needs no grace. Only the notification's way takes real time."""
-        if self.passes.unwell_s <= STATED_S or self.service.is_told():
+        if self.service.is_told():
+            self.told_s = self.passes.seconds
+        if self.untold_s() <= STATED_S:
             return
         due, deadline = self.passes.last, time.monotonic() + REAL_GRACE_S
         with contextlib.suppress(AssertionError):
             wait_until("it is told", lambda: self.service.is_told() or time.monotonic() > deadline
                        or not self.passes.unwell_s)
-        if self.passes.unwell_s > STATED_S and not self.service.is_told(by=due):
+        if self.untold_s() > STATED_S and not self.service.is_told(by=due):
             violate("silent", f"the agent's passes have found it unwell for {STATED_S} s, and it has not told")
 
     def look(self) -> bool:
