@@ -72,7 +72,9 @@ class Repository:
         return trial
 
     def variables(self, **more: str) -> dict[str, str]:
-        return {"PATH": os.getenv("PATH", os.defpath), "TMPDIR": str(self.scratch), "TZ": "UTC",
+        """The programs trust the same CA certificates as this process."""
+        inherited = {name: os.environ[name] for name in ["SSL_CERT_FILE"] if name in os.environ}
+        return {"PATH": os.getenv("PATH", os.defpath), "TMPDIR": str(self.scratch), "TZ": "UTC", **inherited,
                 **self.place.variables(), **more}
 
     # ---- pgBackRest ----

@@ -19,7 +19,7 @@ logged() { "$@" >"$work/log" 2>&1 || { tail -n 30 "$work/log" >&2 && fail "$1 fa
 
 unpack_sysroot() {
     "$source/scripts/cross-root.sh" "$sysroot" "$debian" base-files etcd-client libltdl-dev libssl-dev \
-        libxml2-dev libyaml-dev pgbackrest python3.11 restic zlib1g-dev
+        libxml2-dev libyaml-dev openssl pgbackrest python3.11 restic zlib1g-dev
     # These files name directories outside of the sysroot.
     find "$sysroot/usr/lib" -name '*.la' -delete
 }

@@ -18,7 +18,7 @@ TRIPLETS = {0x3e: "x86_64-linux-gnu", 0xb7: "aarch64-linux-gnu"}  # by e_machine
 
 SYSTEM_PACKAGES = {"libc6", "libgcc-s1", "libstdc++6"}
 LOADED_BY_NAME = ["libcurl.so.4", "libidn2.so.0"]
-PROGRAMS = ["etcdctl", "pgbackrest", "python3", "restic"]
+PROGRAMS = ["etcdctl", "openssl", "pgbackrest", "python3", "restic"]
 
 PYTHON = "python3.11"
 PYTHON_PACKAGES = {f"lib{PYTHON}-minimal", f"lib{PYTHON}-stdlib"}

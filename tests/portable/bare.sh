@@ -49,7 +49,7 @@ while read -r file; do
 done <files
 expect 0 as_ann memories plugins
 for plugin in aws azure gcp local ssh consensus postgres standalone swarmed; do contains "$out" "$plugin"; done
-for program in etcdctl pgbackrest restic; do expect 0 as_ann "$bundle/bin/$program" version; done
+for program in etcdctl openssl pgbackrest restic; do expect 0 as_ann "$bundle/bin/$program" version; done
 
 echo "doctor names what local lacks"
 expect 0 as_ann memories doctor local

@@ -17,7 +17,7 @@ use_packages() {
     equal "$(command -v memories)" /usr/bin/memories
 }
 
-# use_tarball FILE - the command can't run this machine's Python, pgBackRest or restic, and so needs the bundled ones
+# use_tarball FILE - the command can't run this machine's Python, openssl, pgBackRest or restic, and so needs the bundled ones
 use_tarball() {
     mkdir "$test_dir/tarball"
     tar -xf "$1" -C "$test_dir/tarball"
@@ -25,7 +25,7 @@ use_tarball() {
 
     install -D /dev/stdin "$test_dir/tarball/bin/memories" <<END
 #!/bin/sh
-exec unshare --mount sh -ec 'for name in python3 pgbackrest restic; do
+exec unshare --mount sh -ec 'for name in python3 openssl pgbackrest restic; do
     while hidden=\$(command -v \$name); do mount --bind /dev/null "\$hidden"; hash -r; done
 done
 exec "\$0" "\$@"' $test_dir/tarball/memories/bin/memories "\$@"
