@@ -93,7 +93,8 @@ clients_that_connect() {
         echo '{"jsonrpc": "2.0", "id": 1, "method": "ping"}' |
             as_ann MEMORIES_SERVER_URL=$url MEMORIES_SERVER_TOKEN=token memories-mcp || :
     } >&2
-    sed 's,^/\([a-z]*\).*,\1,' requests | sort -u | paste -sd ' '
+    # The library lists the archive's bucket too, but only the archiver asks for the catalog.
+    sed '\,^/archiver,{/catalog/!d}; s,^/\([a-z]*\).*,\1,' requests | sort -u | paste -sd ' '
 }
 everyone='archiver core courier mcp'
 
