@@ -3,6 +3,7 @@
 #
 # It runs on Debian 12, whose C library is the oldest that the tarballs support, and installs the tools that it needs.
 # The builds stay in build/portable, or in MEMORIES_BUILD_DIR/portable, and a second run continues with them.
+set -eu
 . "$(dirname "$0")/apt.sh"
 umask 022
 root=$(cd "$(dirname "$0")/.." && pwd)

@@ -6,13 +6,19 @@
 # A step also fails if run-tests.sh reports an unsteady test or an unlisted skip; findings.txt collects those.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-steps='all-1 all-2 all-3 all-4 vm distcheck fresh-minimal root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
+steps='all-1 all-2 all-3 all-4 vm distcheck portable fresh-minimal root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
 fail() { echo "release-check.sh: $*" >&2; exit 1; }
 
-# make_in_copy TARGET - in a copy, since autoreconf writes into the sources and the other steps need them clean.
+# make_in_copy ARGUMENT… - in a copy, since autoreconf writes into the sources and the other steps need them clean.
 make_in_copy() {
     rm -rf ../distcheck && git clone --quiet . ../distcheck && cd ../distcheck &&
-        autoreconf -i && mkdir build && cd build && ../configure && make -j "$(nproc)" "$1"
+        autoreconf -i && mkdir build && cd build && ../configure && make -j "$(nproc)" "$@"
+}
+
+check_portable() {
+    rm -rf ../tarballs && scripts/portable.sh ../tarballs || return
+    tarball=$(realpath ../tarballs/memories-*-linux-"$(uname -m | sed s/aarch64/arm64/)".tar.xz) || return
+    make_in_copy check TESTS='tests/portable/bare.sh tests/portable/image.sh' MEMORIES_TEST_TARBALL="$tarball"
 }
 
 run_step() (
@@ -21,6 +27,7 @@ run_step() (
     all-*) ./run-tests.sh --all --part "${1#*-}/4" ;;
     vm) ./run-tests.sh --vm --release ;;
     distcheck | fresh-minimal) make_in_copy "$1" ;;
+    portable) check_portable ;;
     root-*) scripts/fresh.sh "${1#*-}" ;;
     user-*) scripts/fresh.sh --user "${1#*-}" ;;
     packages-*) scripts/packages/check.sh "${1#*-}" ;;

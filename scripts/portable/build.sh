@@ -6,6 +6,7 @@
 #   installed   the installation, without the programs for nodes
 #   images      the programs and images for nodes, without the worker
 #   worker      the content of the worker's tarball
+set -eu
 . "$(dirname "$0")/../apt.sh"
 source=$(cd "$(dirname "$0")/../.." && pwd)
 architecture=$1 work=$2 version=$3

@@ -22,8 +22,8 @@ PROGRAMS = ["etcdctl", "openssl", "pgbackrest", "python3", "restic"]
 
 PYTHON = "python3.11"
 PYTHON_PACKAGES = {f"lib{PYTHON}-minimal", f"lib{PYTHON}-stdlib"}
-UNUSED_MODULES = ("_crypt", "_ctypes_test", "_curses", "_dbm", "_test", "_xx", "asyncio", "curses", "nis", "ossaudiodev",
-                  "pydoc", "readline", "test", "turtle", "unittest", "xx")
+UNUSED_MODULES = ("_crypt", "_ctypes_test", "_curses", "_dbm", "_test", "_xx", "asyncio", "curses", "nis",
+                  "ossaudiodev", "pydoc", "readline", "sitecustomize", "test", "turtle", "unittest", "xx")
 
 
 def dynamic_files(directory: Path) -> Iterator[Path]:
@@ -74,10 +74,9 @@ class Bundle:
         modules = self.sysroot.root / "usr/lib" / PYTHON
         for file in modules.rglob("*"):
             relative = file.relative_to(modules)
+            is_standard = self.sysroot.owners.get(f"/lib/{PYTHON}/{relative}") in PYTHON_PACKAGES
             is_unused = any(part.startswith(UNUSED_MODULES) for part in relative.parts)
-            if file.suffix not in (".py", ".so") or is_unused or not file.is_file():
-                continue
-            if self.sysroot.owners.get(f"/lib/{PYTHON}/{relative}") in PYTHON_PACKAGES and file.name != "sitecustomize.py":
+            if is_standard and not is_unused and file.suffix in (".py", ".so"):
                 self.copy(file, self.libraries / PYTHON / relative)
 
         # The installation may be read-only, and unpacking may change the files' times.
@@ -106,7 +105,8 @@ class Bundle:
 
     def add_libraries(self, core: Path) -> dict[str, str]:
         """Returns the new names of the libraries that were renamed."""
-        needed = self.closure(LOADED_BY_NAME + [name for file in dynamic_files(self.prefix) for name in needed_by(file)])
+        linked = [soname for file in dynamic_files(self.prefix) for soname in needed_by(file)]
+        needed = self.closure(linked + LOADED_BY_NAME)
         renamed = {soname: private_name(soname) for soname in needed - self.closure(needed_by(core))}
 
         for soname in needed:

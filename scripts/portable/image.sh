@@ -4,6 +4,7 @@
 # The image of memories-VERSION-linux-ARCHITECTURE.tar.xz is named memories:VERSION, and is saved as
 # memories-image-VERSION-ARCHITECTURE.tar.gz. The SHA256SUMS of that directory gets a line for it.
 # The OPTIONs are for `docker build`. CONTAINER_ENGINE=podman uses Podman instead.
+set -eu
 . "$(dirname "$0")/../apt.sh"
 here=$(cd "$(dirname "$0")" && pwd)
 engine=${CONTAINER_ENGINE:-docker}

@@ -120,24 +120,26 @@ cp provider-cloudlet/example.yaml "$system/home/ann"
 expect 0 as_ann memories plan example.yaml
 contains "$out" 'create node/node1 (cloudlet.machine)'
 
-[ -n "${MEMORIES_TEST_TARBALL:-}" ] || exit 0
+# What scripts/portable.sh does beyond bundle.py.
+if [ -n "${MEMORIES_TEST_TARBALL:-}" ]; then
+    echo "the library leaves OpenSSL to the program"
+    readelf --dynamic --dyn-syms --wide linked/lib/libmemories-core.so | lacks -e libcrypto -e OPENSSL_
 
-echo "the library leaves OpenSSL to the program"
-readelf --dynamic --dyn-syms --wide linked/lib/libmemories-core.so | lacks -e libcrypto -e OPENSSL_
+    echo "the licenses and versions are there"
+    for package in libcurl4 libssl3 restic pgbackrest python3.11-minimal libc6-dev golang-1.19; do
+        finds "^$package [0-9]" linked/share/doc/memories/bundled/README
+        test -s "linked/share/doc/memories/bundled/$package.copyright"
+    done
 
-echo "the licenses and versions are there"
-for package in libcurl4 libssl3 restic pgbackrest python3.11-minimal libc6-dev golang-1.19; do
-    finds "^$package [0-9]" linked/share/doc/memories/bundled/README
-    test -s "linked/share/doc/memories/bundled/$package.copyright"
-done
-
-echo "nodes of both architectures get their programs, and a missing worker is named by its tarball"
-for architecture in x86_64 arm64; do
-    echo "{topology: standalone, provider: aws, config: {region: us-east-1, server: {},
-           hardware: {cpu: {architecture: $architecture}}, network: {domain: shop.example.org}}}" >"$system/home/ann/nodes.yaml"
-    expect 0 as_ann memories validate nodes.yaml
-    echo "$err" | lacks -i -e 'is built for' -e apt-get
-done
-expect 1 as_ann memories deploy --topology standalone --set isolation=process \
-    --set 'server={models: [{name: a, url: "http://localhost:1/v1"}]}'
-contains "$err" "-$(uname -m | sed s/aarch64/arm64/).tar.xz in the same directory"
+    echo "nodes of both architectures get their programs, and a missing worker is named by its tarball"
+    for architecture in x86_64 arm64; do
+        echo "{topology: standalone, provider: aws, config: {region: us-east-1, server: {},
+               hardware: {cpu: {architecture: $architecture}}, network: {domain: shop.example.org}}}" >"$system/home/ann/nodes.yaml"
+        expect 0 as_ann memories validate nodes.yaml
+        echo "$err" | lacks -i -e 'is built for' -e apt-get
+    done
+    echo '{topology: standalone, config: {isolation: process, server: {models: [{name: a, url: "http://localhost:1/v1"}]}}}' \
+        >"$system/home/ann/models.yaml"
+    expect 1 as_ann memories deploy models.yaml
+    contains "$err" "-$(uname -m | sed s/aarch64/arm64/).tar.xz in the same directory"
+fi
