@@ -1,7 +1,8 @@
 EXTRA_DIST += CHANGELOG.md CONTRIBUTING.md HACKING.md SECURITY.md quickstart.sh run-tests.sh scripts/common.sh scripts/lint_copies.py scripts/lint_tests.py scripts/lint_wording.py scripts/wording.txt scripts/tiers.py scripts/failed_tests.sh \
 	scripts/apt.sh scripts/cross-root.sh scripts/cross-setup.sh scripts/debian13-json-c.sh scripts/fresh.sh scripts/install-clients.sh scripts/fetch-story.sh scripts/lint.sh scripts/lint-later.list scripts/pool.py scripts/durations.py \
 	docs/architecture.md docs/images/picture.svg docs/sdk/Doxyfile docs/sdk/doxygen.awk
-EXTRA_DIST += scripts/portable.sh scripts/portable
+EXTRA_DIST += scripts/portable.sh scripts/portable/Containerfile scripts/portable/build.sh scripts/portable/bundle.py \
+	scripts/portable/entrypoint.sh scripts/portable/image.sh scripts/portable/licenses.py scripts/portable/sysroot.py
 EXTRA_DIST += scripts/generate_man_options.py scripts/roff.py
 EXTRA_DIST += docs/images/first-deployment.svg scripts/picture/draw.py scripts/picture/record.sh
 dist_man_MANS += docs/man/memories-kit-driver.3 docs/man/memories-kit-machine.3
