@@ -169,4 +169,5 @@ fresh:
 
 .PHONY: check-asan check-valgrind check-threads coverage bench fresh
 EXTRA_DIST += tests/installed_kit.sh tests/installed.sh tests/valgrind.supp tests/helgrind.supp .clang-format .editorconfig
-EXTRA_DIST += tests/installed_guide.sh tests/installed_moved.sh tests/relocation.c .ci/run .github/workflows/tests.yml .gitignore
+EXTRA_DIST += tests/installed_guide.sh tests/installed_moved.sh tests/relocation.c .ci/run .gitignore
+EXTRA_DIST += .github/workflows/release.yml .github/workflows/tests.yml
