@@ -10,7 +10,7 @@ from postgresql.server import FAILURES, MIB, Failure, Settings
 from .changes import ChangeSet, NeedsSnapshot, change_name
 from .hooks import Hooks, is_held
 from .periods import clock_offset, find_break
-from .repository import Repository, as_pattern
+from .repository import Repository, exclusion_options
 from .scan import UNKNOWN_VERSION, Versions, has_changed, scan_files
 from .snapshots import SPARSE_S, adopt_snapshots, forget_newest, listed_snapshot_ids
 from .sqlite_copy import SQLITE_FILES, Mirror, SqliteCopy
@@ -118,9 +118,10 @@ class Files:
 
         self.remove_unused_copies()
         skipped = [*self.left_out, *self.layout.get("replaced", []), *self.database_files()]
+        exclusions = exclusion_options([root + path for path in skipped], self.copies.with_name("excluded"))
         summary = self.repository.snapshot(
             f"--host={part['host']}", f"--parent={parent}" if parent else "--force",
-            *(f"--exclude={as_pattern(root + path)}" for path in skipped), os.getcwd(), self.copies,
+            *exclusions, os.getcwd(), self.copies,
             on_path=note_path, timeout_s=self.hooks.timeout_s if parent and is_held(self.layout) else 0)
 
         for path in versions:

@@ -43,6 +43,20 @@ def as_pattern(path: object) -> str:
     return re.sub(r"[\\*?\[]", r"\\\g<0>", str(path))
 
 
+def exclusion_options(paths: list[str], file: Path) -> list[str]:
+    """The command line is limited, so it has only the paths that restic would not read back from a line of the file."""
+    lines = []
+    options = [f"--exclude-file={file}"]
+    for pattern in map(as_pattern, paths):
+        if pattern.isprintable() and not pattern.endswith(" "):
+            lines.append(pattern.replace("$", "$$") + "\n")
+        else:
+            options.append(f"--exclude={pattern}")
+
+    file.write_bytes(os.fsencode("".join(lines)))
+    return options
+
+
 @lru_cache
 def version_at(path: str, changed_ns: int) -> tuple[int, ...]:
     text = subprocess.check_output([path, "version"], text=True)

@@ -1,6 +1,7 @@
 """file_cases.py [CLASS…] - the archiver's transfers and restores of files, with real restic and without a deployment"""
 import copy
 import errno
+import json
 import mmap
 import os
 import random
@@ -487,6 +488,30 @@ class Bounds(ArchiveCase):
                 self.transfer(is_fresh=True)
         sizes = [path.stat().st_size for path in self.top.glob("home/cache/*/*/*/*")]
         self.assertTrue(50000 < sum(sizes) <= 250000, sizes)
+
+    def test_databases_do_not_lengthen_the_command(self):
+        """Their paths exceed the 2 MiB that Linux allows for arguments."""
+        directory = Path(*["d" * 250] * 12)
+        directory.mkdir(parents=True)
+        sql("a.db", "CREATE TABLE t AS SELECT 1")
+        for number in range(200):
+            shutil.copy("a.db", directory / str(number))
+
+        self.transfer()
+        self.assertEqual((len(self.files.databases), self.files.doubt), (201, ""))
+
+    def test_only_the_copies_of_databases_are_sent(self):
+        """restic expands variables in a file of patterns, and trims its lines."""
+        names = ["a", "$PATH", "${PATH}$$", "b ", "c\nd", "e\u00a0", "[f]*\\", "\u00e4", os.fsdecode(b"\xe4")]
+        for name in names:
+            sql(name, "CREATE TABLE t AS SELECT 1")
+        for name in "b", "c", "e":
+            Path(name).touch()
+
+        self.transfer()
+        nodes = map(json.loads, self.repository.restic("ls", self.snapshots()[-1]["id"]).splitlines())
+        sent = [node["name"] for node in nodes if node.get("path", "").startswith(f"{Path.cwd()}/")]
+        self.assertEqual((sent, len(self.files.databases)), (["b", "c", "e"], len(names)))
 
     def test_stalled_run_is_ended(self):
         reading, writing = os.pipe()
