@@ -66,14 +66,27 @@ class LogReader:
         digest = hashlib.sha1(content, usedforsecurity=False).hexdigest()
         return content if digest == self.digests.get(name) else b""
 
-    def fetch_segment(self, number: int) -> bytes:
-        """The writer deletes pieces once it has sent the complete segment."""
-        content = self.download_segment(segment_name(self.timelines, number))
-        for name in self.log.get("pieces", []) if not content and number == self.log["last"] else []:
-            if (piece := self.repository.objects.get(name)) is None:
-                break
-            content += piece
+    def list_pieces(self, number: int) -> list[str]:
+        """The catalog has only those of the last segment. Earlier ones remain until the writer's next expiry."""
+        if number == self.log["last"] and self.log.get("pieces"):
+            return list(self.log["pieces"])
+
+        folder = f"pieces/{self.log['id']}/"
+        prefix = folder + segment_name(self.timelines, number)
+        return sorted(name for name in self.repository.place.names(folder) if name.startswith(prefix))
+
+    def join_pieces(self, names: list[str]) -> bytes:
+        """Up to the first gap. They overlap if the writer was restarted."""
+        content = b""
+        for name in names:
+            begin, end = (int(offset, 16) for offset in name.split("-")[-2:])
+            if begin <= len(content) < end and (piece := self.repository.objects.get(name)):
+                content = content[:begin] + piece
         return content
+
+    def fetch_segment(self, number: int) -> bytes:
+        content = self.download_segment(segment_name(self.timelines, number))
+        return content or self.join_pieces(self.list_pieces(number))
 
     def segment(self, number: int) -> bytes:
         """As much of its beginning as the archive has."""

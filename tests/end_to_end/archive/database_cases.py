@@ -136,10 +136,29 @@ class Restores(DatabaseCase):
             self.transfer()
         for segment in segments[1:]:
             self.stored(f"{segment}-*.zst").unlink()
+        shutil.rmtree(self.archive / "pieces")
 
         numbers, missing = self.restore(moment, is_partial=True)
         self.assertEqual(numbers, ["0"])
         self.assertIn(f"missing at {lsn_of(segment_number(segments[1]) * SEGMENT_BYTES)},", missing[0])
+
+    def test_pieces_stand_in_for_a_lost_segment(self):
+        self.insert(1)
+        first = self.transfer()
+        self.insert(2)
+        self.transfer()
+        self.insert(3)
+        segment = self.end_segment()
+        self.insert(4)
+        last = self.transfer()
+        self.stored(f"{segment}-*.zst").unlink()
+
+        self.assertRaisesRegex(Refusal, "the database's write-ahead log is missing", self.restore, last)
+        self.assertEqual(self.restore(last, is_partial=True)[0], ["1", "2"])
+        self.assertEqual(self.restore(first), (["1"], []))
+
+        self.stored(f"{segment}-000000-*").unlink()
+        self.assertEqual(self.restore(last, is_partial=True)[0], [])
 
     def test_prepared_transactions_begin_after_base_backup(self):
         self.stop()

@@ -27,6 +27,7 @@ await_archive shop
 moment=$(now)
 await_archive shop
 rm "$archive"/database/*/archive/db/*/*/"$segment"-*
+rm -f "$archive"/pieces/*/"$segment"-*
 expect 1 memories restore shop --at "$moment" --yes
 contains "$err" "the database's write-ahead log is missing"
 equal "$(items_of shop)" 'tea coffee'
