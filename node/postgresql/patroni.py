@@ -85,6 +85,22 @@ def mend_patroni() -> None:
     etcd.Etcd3Client.put, server.query = put_unless_deposed, execute_alone
 
 
+def protect_clones() -> None:
+    """After a failed first start, Patroni would recover a clone like a crashed primary, and its log would diverge.
+
+    A clone has a backup_label until it has started. A version without this method runs unchanged.
+    """
+    loop_class = import_module("patroni.ha").Ha
+    recover: Any = getattr(loop_class, "_handle_crash_recovery", None)
+    if not recover:
+        return
+
+    def recover_unless_clone(loop: Any) -> Any:
+        return None if (MEMBER.data / "backup_label").exists() else recover(loop)
+
+    loop_class._handle_crash_recovery = recover_unless_clone
+
+
 def run_patroni() -> None:
     modules: Any = sys.modules
     modules["OpenSSL"] = None  # python-etcd would use pyOpenSSL, which fails without python3-idna
@@ -93,6 +109,7 @@ def run_patroni() -> None:
         raise Failure(f"Patroni {version} can lose commits in a failover; install 3.0 or later")
     if version in ("3.0.0", "3.0.1", "3.0.2"):
         mend_patroni()
+    protect_clones()
     Path("/proc/self/comm").write_text("patroni")
     sys.argv[1:] = ["patroni.yml"]
     import_module("patroni.__main__").main()

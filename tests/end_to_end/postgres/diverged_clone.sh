@@ -1,7 +1,7 @@
 #!/bin/sh
-# diverged_clone.sh - `heal` gives a new copy to a clone that Patroni has recovered as if it were a crashed primary
+# diverged_clone.sh - a clone whose first start fails does not diverge
 #
-# Patroni does so if the clone's first start fails, here because it uses the programs of a newer version.
+# Patroni would recover it as if it were a crashed primary. Here the start fails with the programs of a newer version.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/postgres_newer.sh"
 with_newer_postgresql
@@ -17,6 +17,7 @@ standby=$(postgres_node db standby)
 postgres_kill_node db "$standby"
 rm -r "$(postgres_output db "$standby" data_directory)/postgres/data"
 expect 0 memories heal db --timeout 150
+echo "$out$err" | lacks 'has diverged'
 postgres_sql db 'CREATE TABLE orders AS SELECT 1'
 expect 0 memories action db switchover to="$standby"
 equal "$(postgres_sql db 'TABLE orders')" 1
