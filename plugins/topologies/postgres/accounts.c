@@ -224,8 +224,9 @@ static const char *write_note(const struct postgres *cluster, json_object *user,
 }
 
 /* Users of one role share its password, and the operators share that of app. A recovered cluster has forgotten the
- * serials, but the user has not. If both were recovered, only the nodes know it. */
-static int32_t choose_serial(const struct postgres *cluster, json_object *user, const char *name, int64_t *serial)
+ * serials, but the user has not. If both were recovered, only the nodes know it. Replaces *note if they can't tell. */
+static int32_t choose_serial(const struct postgres *cluster, json_object *user, const char *name, int64_t *serial,
+                             const char **note)
 {
     const char *holder = postgres_find_user(cluster, name, NULL);
     json_object *account = holder ? json_get(cluster->accounts, holder) : json_get(user, "account");
@@ -242,7 +243,14 @@ static int32_t choose_serial(const struct postgres *cluster, json_object *user, 
     *serial = MAX(next, json_get_int(user, "first_serial", 0));
     if (next || !json_get_bool(user, "is_recovered", false))
         return MEMORIES_OK;
-    return postgres_find_serial(cluster, name, serial);
+    if (plugin_etcd_has_quorum(cluster->etcd))
+        return postgres_find_serial(cluster, name, serial);
+
+    *note = plugin_format(cluster->call,
+                          "the etcd of %s has no quorum, so the application gets a new password for the database %s; "
+                          "update the application as soon as the cluster runs",
+                          cluster->deployment, name);
+    return *note ? MEMORIES_OK : plugin_no_memory(cluster->call);
 }
 
 int32_t postgres_choose_account(const struct postgres *cluster, json_object *user, json_object *status)
@@ -259,11 +267,11 @@ int32_t postgres_choose_account(const struct postgres *cluster, json_object *use
         return code;
 
     int64_t serial;
-    if ((code = choose_serial(cluster, user, name, &serial)))
+    const char *note = write_note(cluster, user, database, name);
+    if ((code = choose_serial(cluster, user, name, &serial, &note)))
         return code;
 
     json_object *account = json_set_new_object(status, "account");
-    const char *note = write_note(cluster, user, database, name);
     int failed = json_set_string(account, "name", name);
     if (serial)
         failed |= json_set_int(account, "serial", serial);

@@ -75,8 +75,7 @@ static int32_t add_passwords(const struct postgres *cluster, json_object *passwo
 int32_t postgres_find_serial(const struct postgres *cluster, const char *role, int64_t *serial)
 {
     struct entry entry = { 0 };
-    int32_t code =
-        plugin_etcd_has_quorum(cluster->etcd) ? postgres_get(cluster, POSTGRES_ORDERS_KEY, &entry) : MEMORIES_OK;
+    int32_t code = postgres_get(cluster, POSTGRES_ORDERS_KEY, &entry);
     AUTO_JSON json_object *orders = entry.value ? json_tokener_parse(entry.value) : NULL;
     if (json_get(json_get(orders, "passwords"), role))
         *serial = json_get_int(json_get(orders, "serials"), role, 0);

@@ -154,7 +154,7 @@ int32_t postgres_publish_launcher(const struct postgres *cluster, const char **w
  */
 const char *postgres_stand_in(const struct postgres *cluster, const char *role);
 const char *postgres_password(const struct postgres *cluster, const char *role, json_object *account);
-/* Sets *serial to that of the role's current password, if the orders in etcd have one. */
+/* Sets *serial to that of the role's current password, if the orders in etcd have one. It needs a quorum. */
 int32_t postgres_find_serial(const struct postgres *cluster, const char *role, int64_t *serial);
 /* A step, with a primary: it has the spec's accounts, passwords and extensions. */
 int32_t postgres_give_orders(const struct postgres *cluster, const char **waiting);

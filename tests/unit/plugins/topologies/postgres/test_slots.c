@@ -367,6 +367,25 @@ START_TEST(a_user_gets_its_own_account_unless_it_shares_one)
 }
 END_TEST
 
+static struct fake_response refuse(const struct memories_http_request *request, void *user_data)
+{
+    return (struct fake_response){ 0, NULL, MEMORIES_TRANSIENT, "refused" };
+}
+
+START_TEST(a_recovered_user_is_told_if_its_password_is_unknown)
+{
+    bool has_quorum = _i;
+    fake_host_set_run(find_data, NULL);
+    fake_host_set_http(has_quorum ? play : refuse, NULL);
+
+    const char *request = request_with(ACCOUNTS("") USER("wiki", ",'is_recovered':true,'first_serial':7"));
+    ck_assert_int_eq(ops->status(call, request), MEMORIES_OK);
+
+    const char *note = json_get_string_or(fake_call_result(call), "note", "");
+    ck_assert_msg(has_quorum == !strstr(note, "gets a new password"), "the note is: %s", note);
+}
+END_TEST
+
 int main(void)
 {
     TCase *test_case = tcase_create("slots");
@@ -382,6 +401,7 @@ int main(void)
     tcase_add_loop_test(test_case, what_cannot_roll_is_refused, 0, (int)ARRAY_COUNT(updates));
     tcase_add_loop_test(test_case, the_primary_switches_over_once_and_only_if_that_is_safe, 0, (int)ARRAY_COUNT(moves));
     tcase_add_loop_test(test_case, a_user_gets_its_own_account_unless_it_shares_one, 0, (int)ARRAY_COUNT(users));
+    tcase_add_loop_test(test_case, a_recovered_user_is_told_if_its_password_is_unknown, 0, 2);
     tcase_add_test(test_case, memory_that_runs_out_is_reported);
     Suite *suite = suite_create("postgres_slots");
     suite_add_tcase(suite, test_case);
