@@ -12,13 +12,26 @@
 #include "operations/session/lease.h"
 #include "operations/session/recording.h"
 
-int after_failure_record(struct session *session, const char *status, memories_error **error)
+static int record_backup(struct session *session, const char *status, json_object *stopped, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    json_object *work = json_build(JSON_TEXT("status", status), JSON_OPTIONAL_REF("stopped", session->command.stopped));
+    json_object *work = json_build(JSON_TEXT("status", status), JSON_OPTIONAL_REF("stopped", stopped));
     if (!work || pending_put(changes, session->record, PENDING_FAILURE, work) || record_set_status(changes, status))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);
+}
+
+int after_failure_record(struct session *session, const char *status, memories_error **error)
+{
+    return record_backup(session, status, session->command.stopped, error);
+}
+
+int after_failure_record_halt(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *way_back = NULL;
+    if (restore_is_live(session->topology)) /* the halt reports a failure */
+        restore_live_ask_way_back(session, &way_back, NULL);
+    return record_backup(session, "stopping", json_get_object(way_back, "stopped"), error);
 }
 
 /* Earlier releases leave the entry in the record when they begin other work. */

@@ -11,6 +11,8 @@
 
 /* Records the backup with the status that it has meanwhile. Call it again when the topology has stopped programs. */
 int after_failure_record(struct session *session, const char *status, memories_error **error);
+/* The same before a backup stops anything, with the programs that the topology is going to stop. */
+int after_failure_record_halt(struct session *session, memories_error **error);
 /* Whether the unfinished work is such a backup, and what it has stopped is known. */
 bool after_failure_is_pending(const struct session *session);
 /* Starts what it has stopped, and settles the record as "failed". */

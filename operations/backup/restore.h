@@ -38,6 +38,8 @@ extern const struct restore_method restore_files; /* they are files, which are r
 /* Whether the topology moves the data itself, while its nodes run. */
 bool restore_is_live(const struct plugin *topology);
 const struct restore_method *restore_method_of(const struct session *session);
+/* The result of `converge` with "way_back", which changes nothing. *answer stays NULL if the topology has none. */
+int restore_live_ask_way_back(struct session *session, json_object **answer, memories_error **error);
 
 /* Opens the backup, if it is one for this topology on this provider. The caller closes *file in any case. */
 int restore_open(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,

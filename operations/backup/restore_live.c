@@ -206,13 +206,22 @@ static int undo(struct session *session, memories_error **error)
     "saved=$(sh -c \"$1\" </dev/null) || exit\n" \
     "await_operator || printf %s \"$saved\" | sh -c \"$2\"\n"
 
+int restore_live_ask_way_back(struct session *session, json_object **answer, memories_error **error)
+{
+    if (!json_get_bool(session->topology->description, "has_way_back", false))
+        return 0;
+
+    AUTO_JSON json_object *request = session_refreshed_request(session, "backup", error);
+    if (!request || json_set_bool(request, "way_back", true))
+        return request ? error_no_memory(error) : MEMORIES_FAILED;
+    return call_document(session->topology, &session->environment, "converge", request, answer, error);
+}
+
 /* Leaves *way NULL if the topology names no node for it. */
 static int open_on_node(struct session *session, struct way_back **way, memories_error **error)
 {
-    AUTO_JSON json_object *request = session_refreshed_request(session, "backup", error), *told = NULL;
-    if (!request || json_set_bool(request, "way_back", true))
-        return request ? error_no_memory(error) : MEMORIES_FAILED;
-    int failed = call_document(session->topology, &session->environment, "converge", request, &told, error);
+    AUTO_JSON json_object *told = NULL;
+    int failed = restore_live_ask_way_back(session, &told, error);
     const char *save = json_get_string(told, "save"), *restore = json_get_string(told, "restore");
     if (failed || !save || !restore)
         return failed;

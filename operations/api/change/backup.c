@@ -138,8 +138,8 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
         return failed;
 
     bool keeps_failure = output->lineage.follows_failure && session->context->purpose.remark;
-    failed = keeps_failure ? after_failure_record(session, "stopping", error)
-                           : session_set_goal(session, NULL, "stopping", error);
+    failed =
+        keeps_failure ? after_failure_record_halt(session, error) : session_set_goal(session, NULL, "stopping", error);
     if (failed)
         return failed;
 

@@ -32,6 +32,7 @@ EXTRA_DIST += %D%/sequences/clients.py %D%/sequences/life.py %D%/sequences/machi
 sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh %D%/backup_runtime.sh %D%/lost_files.sh
 sanitized_tests += %D%/backup_after_failure.sh %D%/restore_test_files.sh
 plain_tests += %D%/backup_cloud.sh %D%/stalled_disk.sh
+system_tests += %D%/swarm_backup_after_failure.sh
 
 # Notices
 sanitized_tests += %D%/alerts.sh %D%/courier.sh %D%/full_disk.sh %D%/notices.sh %D%/space.sh %D%/watch.sh

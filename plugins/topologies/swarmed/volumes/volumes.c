@@ -133,6 +133,16 @@ static const char *recreate_command(struct swarm *swarm, bool saves)
     return buffer_text(&line);
 }
 
+static json_object *list_holders(const struct swarm *swarm)
+{
+    AUTO_JSON json_object *names = json_object_new_object();
+    json_each(swarm->services_listed, listed) {
+        if (holds_volumes(swarm, listed) && json_set_bool(names, service_name(listed), true))
+            return NULL;
+    }
+    return STEAL(names);
+}
+
 int32_t volumes_tell_way_back(struct swarm *swarm)
 {
     int32_t code = swarm_ask(swarm);
@@ -143,7 +153,8 @@ int32_t volumes_tell_way_back(struct swarm *swarm)
         return plugin_result(swarm->call, STEAL(answer));
     const char *save = recreate_command(swarm, true), *restore = recreate_command(swarm, false);
     int failed = !save || !restore || json_set_string(answer, "node", swarm->manager->name) ||
-                 json_set_string(answer, "save", save) || json_set_string(answer, "restore", restore);
+                 json_set_string(answer, "save", save) || json_set_string(answer, "restore", restore) ||
+                 json_set_new(answer, "stopped", list_holders(swarm));
     return plugin_result(swarm->call, failed ? NULL : STEAL(answer));
 }
 
