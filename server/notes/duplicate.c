@@ -3,8 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/json/decimal.h"
+#include "server/notes/nfc.h"
 
 #define SPACE " \t\r\n"
 
@@ -18,19 +20,35 @@ static const char *trimmed(const char *text, size_t *length)
     return text;
 }
 
+/* Without the memory to compare spellings, texts count as different. */
 static bool has_same_text(const struct note *one, const struct note *other)
 {
     size_t length, other_length;
     const char *text = trimmed(one->text, &length), *other_text = trimmed(other->text, &other_length);
-    return length == other_length && !memcmp(text, other_text, length);
+    return !nfc_compare(text, length, other_text, other_length, &(bool){ false });
+}
+
+static bool has_equivalent_tag(const struct note *note, const struct tag *tag)
+{
+    bool has_failed = false;
+    for (size_t i = 0; i < note->tag_count; i++)
+        if (nfc_equals(tag->name, note->tags[i].name, &has_failed) &&
+            nfc_equals(tag->value, note->tags[i].value, &has_failed))
+            return true;
+    return false;
+}
+
+static bool has_all_tags(const struct note *note, const struct note *other)
+{
+    for (size_t i = 0; i < other->tag_count; i++)
+        if (!note_has_tag(note, &other->tags[i]) && !has_equivalent_tag(note, &other->tags[i]))
+            return false;
+    return true;
 }
 
 static bool has_same_tags(const struct note *one, const struct note *other)
 {
-    for (size_t i = 0; i < one->tag_count; i++)
-        if (!note_has_tag(other, &one->tags[i]))
-            return false;
-    return one->tag_count == other->tag_count;
+    return one->tag_count == other->tag_count && has_all_tags(one, other) && has_all_tags(other, one);
 }
 
 static bool has_same_time(const struct note *one, const struct note *other)
@@ -79,16 +97,41 @@ bool note_is_equal(const struct note *one, const struct note *other)
                                          !memcmp(one->vector, other->vector, one->dimensions * sizeof(float))));
 }
 
-/* Of a place only the first number counts, which tells most of them apart. */
-uint32_t note_fingerprint(const struct note *note)
+static uint32_t hash_text(const char *text, bool composes)
 {
+    AUTO_BUFFER struct buffer copy = { 0 };
     size_t length;
-    const char *text = trimmed(note->text, &length);
-    uint32_t hash = (uint32_t)fnv1a_64(FNV1A_64_START, text, length);
+    text = trimmed(text, &length);
+    if (composes)
+        text = nfc_compose(text, &length, &copy);
+    return (uint32_t)fnv1a_64(FNV1A_64_START, text, length);
+}
+
+static uint32_t hash_value(const char *value, bool composes)
+{
+    AUTO_BUFFER struct buffer copy = { 0 };
+    size_t length = strlen(value);
+    return fnv1a_32(composes ? nfc_compose(value, &length, &copy) : value);
+}
+
+/* Of a place only the first number counts, which tells most of them apart. */
+static uint32_t hash_note(const struct note *note, bool composes)
+{
+    uint32_t hash = hash_text(note->text, composes);
     for (size_t i = 0; i < note->tag_count; i++)
-        hash += fnv1a_32(note->tags[i].value);
+        hash += hash_value(note->tags[i].value, composes);
     if (note->time)
         hash += (uint32_t)note->period.begins_us;
     const char *longitude = note->place ? strpbrk(note->place, "-0123456789") : NULL;
     return longitude ? hash + (uint32_t)(int32_t)(next_token(&longitude) * 1e6) : hash;
+}
+
+uint32_t note_fingerprint(const struct note *note)
+{
+    return hash_note(note, true);
+}
+
+uint32_t note_literal_fingerprint(const struct note *note)
+{
+    return hash_note(note, false);
 }

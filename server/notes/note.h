@@ -106,7 +106,8 @@ bool note_has_tag(const struct note *note, const struct tag *tag);
 /* ---- duplicate.c: notes that say the same: their text, place, time and tags are equal, whatever their ids and
  * vectors ---- */
 
-/* A time may be written in another way, and the values of a tag in another order. */
+/* A time may be written in another way, a text in an equivalent one (nfc.h), and the values of a tag in another order.
+ */
 bool note_is_duplicate(const struct note *one, const struct note *other);
 
 /* Stricter: they are written alike, with the same vector. Only ids, revisions and times of writing may differ. */
@@ -114,6 +115,9 @@ bool note_is_equal(const struct note *one, const struct note *other);
 
 /* A hash that duplicates have in common. The index stores it: see SEGMENT_FORMAT. */
 uint32_t note_fingerprint(const struct note *note);
+/* The one that releases up to 1.1.0 have stored, and that merges keep. It differs only for texts that are not in NFC.
+ */
+uint32_t note_literal_fingerprint(const struct note *note);
 
 /* ---- patch.c: changes a part of a note, by a JSON merge patch (RFC 7396) ---- */
 

@@ -294,11 +294,10 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
 /* ---- Duplicates ---- */
 
 /* *found stays 0 if the part has none. */
-static int find_duplicate(struct reader *reader, const struct part *part, const struct note *note, int64_t *found,
-                          struct problem *problem)
+static int find_duplicate(struct reader *reader, const struct part *part, const struct note *note, uint32_t fingerprint,
+                          int64_t *found, struct problem *problem)
 {
     const struct segment *segment = part_segment(part);
-    uint32_t fingerprint = note_fingerprint(note);
     for (uint32_t slot = 0; !*found && (slot = segment_find_fingerprint(segment, fingerprint, slot)) != NO_SLOT;
          slot++) {
         if (!subset_has(part->live, slot))
@@ -317,6 +316,7 @@ static int find_duplicate(struct reader *reader, const struct part *part, const 
 int search_duplicate(struct search *search, const struct note *note, struct arena *arena, struct note *first,
                      struct problem *problem)
 {
+    uint32_t composed = note_fingerprint(note), literal = note_literal_fingerprint(note);
     *first = (struct note){ 0 };
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         AUTO_VISIT struct visit visit = { 0 };
@@ -324,8 +324,12 @@ int search_duplicate(struct search *search, const struct note *note, struct aren
             return problem->status;
         int status = 0;
         int64_t found = 0;
-        for (size_t i = 0; !status && !found && i < visit.snapshot->count; i++)
-            status = find_duplicate(visit.reader, &visit.snapshot->parts[i], note, &found, problem);
+        for (size_t i = 0; !status && !found && i < visit.snapshot->count; i++) {
+            const struct part *part = &visit.snapshot->parts[i];
+            status = find_duplicate(visit.reader, part, note, composed, &found, problem);
+            if (!status && !found && literal != composed)
+                status = find_duplicate(visit.reader, part, note, literal, &found, problem);
+        }
         if (!snapshot_is_damaged(visit.snapshot))
             return found ? reader_note(visit.reader, found, false, arena, first, problem) : status;
     }

@@ -249,6 +249,14 @@ class InUse(unittest.TestCase):
         for arguments in {"id": "b", "time": "2026-05"}, {"id": "a", "remove": "text"}, {"text": "x", "remove": "time"}:
             self.assertTrue(self.result("remember", arguments)["isError"], arguments)
 
+    def test_another_unicode_spelling_is_the_same_memory(self):
+        spellings = ["\u00e9\u00fc", "e\u0301u\u0308", "\u00e9u\u0308"]
+        for number, stored in enumerate(spellings):
+            first = self.use("remember", text=f"{number} {stored}", tags={stored: stored})["id"]
+            for given in spellings:
+                self.assertEqual(self.use("remember", text=f"{number} {given}", tags={given: given})["id"], first)
+            self.assertNotIn("already_known", self.use("remember", text=f"{number} eu", tags={stored: stored}))
+
     def test_the_same_memory_is_stored_once(self):
         tea = {**self.TEA, "tags": {"user": "ann", "kind": ["x", "y"]}}
         revision = self.ask("PUT", "/v1/memories/a", tea)["revision"]
