@@ -5,11 +5,13 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <utf8proc.h>
 
 #include "common/base/array.h"
 
 #define UNIT_BYTES "$€£¥% \u00A0\u202F"
-#define CODE_DIGITS_MIN 9 /* as in 660 123 456 */
+#define SIGNS "+-.,' －＋．，−٫٬" /* that stand with the digits of other scripts */
+#define CODE_DIGITS_MIN 9         /* as in 660 123 456 */
 
 static bool has_unit(const char *cell)
 {
@@ -19,6 +21,25 @@ static bool has_unit(const char *cell)
     while (length && strchr(UNIT_BYTES, cell[length - 1]))
         length--;
     return numeral_readings(cell, length, readings);
+}
+
+/* Whether it would be a number if its digits were those of ASCII: １２ or ١٢. */
+static bool has_other_digits(const char *cell)
+{
+    bool has_any = false;
+    while (*cell) {
+        int32_t character;
+        utf8proc_ssize_t bytes = utf8proc_iterate((const uint8_t *)cell, -1, &character);
+        if (bytes < 0)
+            return false;
+
+        bool is_digit = utf8proc_category(character) == UTF8PROC_CATEGORY_ND;
+        if (!is_digit && !memmem(SIGNS, strlen(SIGNS), cell, (size_t)bytes))
+            return false;
+        has_any |= is_digit && bytes > 1;
+        cell += bytes;
+    }
+    return has_any;
 }
 
 /* *is_local: it is a number, but not in the notation of JSON. */
@@ -35,7 +56,7 @@ static enum cell_kind kind_of(const char *cell, bool *is_local)
     if (has_point || has_comma)
         return has_point ? CELL_POINT : CELL_COMMA;
 
-    if (strpbrk(cell, "$%\xC2\xE2") && has_unit(cell))
+    if ((strpbrk(cell, "$%\xC2\xE2") && has_unit(cell)) || has_other_digits(cell))
         return CELL_UNIT;
     return isdigit((unsigned char)cell[*cell == '+']) ? CELL_CODE : CELL_TEXT;
 }

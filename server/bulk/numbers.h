@@ -12,7 +12,7 @@ enum cell_kind {
     CELL_POINT,     /* 12.5 or 1,234,567: a number only with a decimal point */
     CELL_COMMA,     /* 12,5 or 1.234.567 */
     CELL_AMBIGUOUS, /* 1,234 or 1.234 */
-    CELL_UNIT,      /* $5 or 12,5 % */
+    CELL_UNIT,      /* $5, 12,5 % or １２: a number only for people */
     CELL_CODE,      /* 004 or 1,2,3: it only begins as a number */
     CELL_TEXT,
     CELL_KINDS,

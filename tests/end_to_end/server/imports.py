@@ -229,11 +229,12 @@ class Imports(unittest.TestCase):
 
     def test_a_column_that_leaves_doubt_stays_as_it_is(self) -> None:
         for cells in ("1,234|14", "1.234|14", "12,5|3.5", "1,2|1,2,3", "007|1,5", "12,50 €|3 €", "$5|$1,200",
-                      "660 123 456|664 555 111", "192.168.100.200", "192.168.100.200|10.100.100.100"):
+                      "660 123 456|664 555 111", "192.168.100.200", "192.168.100.200|10.100.100.100",
+                      "１２|３", "7|－１２．５", "١٢|٣"):
             values, warning = self.column(cells.split("|"))
             self.assertEqual("|".join(values), cells)
             self.assertIn('column "size"', warning)
-        for cells in "01067|10115", "114 55|+43 660 1234", "1.5|2.250|7", "1.2.3|1.100", "3.5.2026|a, b":
+        for cells in "01067|10115", "114 55|+43 660 1234", "1.5|2.250|7", "1.2.3|1.100", "3.5.2026|a, b", "３階|東":
             self.assertEqual(self.column(cells.split("|")), (cells.split("|"), ""))
         for mark, wanted in ("comma", ["1.234", "14"]), ("point", ["1234", "14"]):
             self.assertEqual(self.column(["1,234", "14"], numbers=mark)[0], wanted)
