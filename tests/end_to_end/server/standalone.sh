@@ -34,6 +34,13 @@ exhaust_memory() {
     # shellcheck disable=SC2016 # for the inner shell
     expect 137 sh -c 'echo $$ >"$0" && exec python3 -c "b\" \" * 600_000_000"' "$group/cgroup.procs"
 }
+# delay_end PID: holds the process for eight seconds when it is killed, by PTRACE_SEIZE with PTRACE_O_TRACEEXIT.
+delay_end() {
+    python3 -c 'import ctypes, os, sys, time
+assert ctypes.CDLL(None).ptrace(0x4206, int(sys.argv[1]), None, ctypes.c_void_p(0x40)) == 0
+os.waitpid(int(sys.argv[1]), 0)
+time.sleep(8)' "$1"
+}
 if [ -w "$group/memory.limit_in_bytes" ]; then
     echo 0 >"$group/memory.swappiness"
     echo 512M >"$group/memory.limit_in_bytes"
@@ -53,6 +60,19 @@ if [ -w "$group/memory.limit_in_bytes" ]; then
     wait_until 30 has_budget 536870912
     expect 0 memories status one
     contains "$out$err" "node1: the kernel has killed a process of memories-server for lack of memory"
+
+    echo "also if the killed process is slow to end"
+    killed=$(server_pid)
+    echo 1000 >"/proc/$killed/oom_score_adj"
+    delay_end "$killed" &
+    delayer=$!
+    wait_until 10 grep -q '^TracerPid:.[1-9]' "/proc/$killed/status"
+    exhaust_memory
+    wait $delayer
+    wait_until 30 test ! -e "/proc/$killed"
+    wait_until 30 has_budget 536870912
+    # `status` has only the minute of the last kill
+    equal "$(grep -rIh "the kernel has killed service" "$MEMORIES_STATE_DIR/local" | wc -l)" 2
     echo -1 >"$group/memory.limit_in_bytes"
 else
     skip_part "the node has no memory cgroup of version 1"

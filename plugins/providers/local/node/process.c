@@ -55,6 +55,16 @@ bool process_is_halted(pid_t pid)
     return process_read_stat(pid).state == 'T';
 }
 
+/* The first thread is a zombie while the others still release the memory. */
+bool process_is_dying(pid_t pid)
+{
+    enum { PF_SIGNALED = 0x400 };
+    const struct process_stat stat = process_read_stat(pid);
+    if (process_has_ended(&stat) && stat.fields[STAT_THREADS] <= 1)
+        return false;
+    return stat.fields[STAT_FLAGS] & PF_SIGNALED || stat.fields[STAT_PENDING_SIGNALS] & 1u << (SIGKILL - 1);
+}
+
 bool process_has_ended(const struct process_stat *stat)
 {
     return !stat->state || stat->state == 'Z' || stat->state == 'X';

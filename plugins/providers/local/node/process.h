@@ -26,7 +26,15 @@ struct process {
 char *process_read(pid_t pid, const char *name, size_t *bytes);
 
 /* /proc/PID/stat, with the numbers that its fields have in proc(5). */
-enum { STAT_FLAGS = 9, STAT_UTIME = 14, STAT_CSTIME = 17, STAT_START_TIME = 22, STAT_ENV_END = 51 };
+enum {
+    STAT_FLAGS = 9,
+    STAT_UTIME = 14,
+    STAT_CSTIME = 17,
+    STAT_THREADS = 20,
+    STAT_START_TIME = 22,
+    STAT_PENDING_SIGNALS = 31,
+    STAT_ENV_END = 51
+};
 struct process_stat {
     char state; /* '\0': there is no such process */
     uint64_t fields[STAT_ENV_END + 1];
@@ -43,6 +51,8 @@ uint64_t process_start_time(pid_t pid);
 
 /* Whether a signal has stopped it. A debugger's stop does not count. */
 bool process_is_halted(pid_t pid);
+/* Whether a signal has killed it, and it has not ended yet. */
+bool process_is_dying(pid_t pid);
 
 /* Holds process `pid` if it has this start time; 0: any. False: there is no such process, and none is held. */
 bool process_hold(struct process *process, pid_t pid, uint64_t start_time);

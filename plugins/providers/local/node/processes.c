@@ -79,6 +79,17 @@ bool processes_have_halted(pid_t leader)
     return is_halted;
 }
 
+bool processes_are_dying(void)
+{
+    struct process_list list = { NULL, 0, 0 };
+    bool is_dying = false;
+    processes_list(&list); /* without memory, a part of them */
+    for (size_t i = 0; !is_dying && i < list.count; i++)
+        is_dying = process_is_dying(list.pids[i]);
+    processes_free(&list);
+    return is_dying;
+}
+
 int64_t processes_cpu_ns(const struct process_list *list)
 {
     uint64_t ticks = 0;

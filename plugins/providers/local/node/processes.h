@@ -24,6 +24,9 @@ int processes_list_children(struct process_list *list);
 /* Whether a signal has stopped a descendant of `leader` in its process group. The jobs of a shell have their own. */
 bool processes_have_halted(pid_t leader);
 
+/* Whether any process of the node was killed, and has not ended yet. */
+bool processes_are_dying(void);
+
 /* Sums over the processes of `list`. They include ended processes, because the kernel adds their times and transfers to
  * the process that waited for them. */
 int64_t processes_cpu_ns(const struct process_list *list);

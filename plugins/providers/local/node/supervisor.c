@@ -177,11 +177,14 @@ static void note_memory_kill(struct supervisor *supervisor, struct service *serv
     log_file_printf(&supervisor->log, "the kernel has killed service %s for lack of memory", service->definition->name);
 }
 
-/* A kill that no service's end has followed for a whole interval was that of another process, such as a job. */
+/* A kill that no service's end has followed for a whole interval was that of another process, such as a job. The
+ * interval begins when the killed process has ended, which takes long on a machine that is short of memory. */
 static void expire_memory_kills(struct supervisor *supervisor)
 {
     supervisor->memory_kills = MAX(supervisor->memory_kills, supervisor->counted_kills);
-    supervisor->counted_kills = metrics_memory_kills(&supervisor->metrics);
+    int64_t kills = metrics_memory_kills(&supervisor->metrics);
+    if (kills > supervisor->memory_kills && !processes_are_dying())
+        supervisor->counted_kills = kills;
 
     bool has_counter = supervisor->metrics.meters->memory >= 0;
     supervisor->count_kills_at_ms = has_counter ? clock_monotonic_ms() + KILL_COUNT_INTERVAL_MS : INT64_MAX;
