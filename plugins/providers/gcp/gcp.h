@@ -28,8 +28,6 @@
 
 /* The key of a node's data disk is this and the node's name. */
 #define DISK_PREFIX "disk/"
-/* In place of a machine type, where a zone had no capacity for a disk (places.h). */
-#define DISK_CAPACITY "disks"
 
 /* Keys of a load balancer: its address, the firewall for its checks, and its groups. */
 #define BALANCER_KEY "balancer"

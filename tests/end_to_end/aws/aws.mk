@@ -1,5 +1,5 @@
 # The provider aws against its simulator.
-sanitized_tests += %D%/data_disk.sh %D%/in_place.sh
+sanitized_tests += %D%/data_disk.sh %D%/disk_key.sh %D%/in_place.sh
 sanitized_tests += %D%/addresses.sh %D%/calls.sh %D%/capacity.sh %D%/disturbed.sh %D%/doctor.sh %D%/fault.sh \
 	%D%/killed.sh %D%/kit.sh %D%/life.sh %D%/plan.sh %D%/recover.sh
 plain_tests += %D%/agent_signature.sh %D%/balancer.sh %D%/policy.sh %D%/refused.sh

@@ -82,6 +82,12 @@ aws_deploy 0 plain '{"action": "RunInstances", "kind": "capacity", "zone": "us-w
 aws_is '[one["zone"] for one in state["volume"] + state["instance"]]' "['us-west-2b', 'us-west-2b']"
 aws_gone plain
 
+# So it does without capacity for its disk.
+aws_deploy 0 plain '{"action": "CreateVolume", "kind": "capacity", "code": "InsufficientVolumeCapacity", "zone": "us-west-2a", "count": 0}'
+contains "$err" "us-west-2a currently has no capacity for a data disk: the node is placed in us-west-2b"
+aws_is '[one["zone"] for one in state["volume"] + state["instance"]]' "['us-west-2b', 'us-west-2b']"
+aws_gone plain
+
 # The former policy is found out before anything is created, and is enough for nodes without such a disk.
 aws_allow_former
 aws_deploy 1 plain

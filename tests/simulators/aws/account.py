@@ -9,6 +9,7 @@ SETTINGS = {
     "stop_ms": 0,
     "terminate_ms": 0,
     "nat_ms": 0,
+    "without_key": "",    # the caller may not use the disks' key: a new volume is "deleting" at once, or "gone"
     "volume_ms": 0,       # from creating to available
     "detach_ms": 0,       # for which a volume is still in use after its instance has ended
     "stuck_attachments": False,  # a volume that is attached now stays "attaching" until it is detached

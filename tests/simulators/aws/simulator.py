@@ -117,6 +117,8 @@ class Account(World):
         return own + [name.split("_") for name in vars(services) if name.count("_") == 1 and name.split("_")[1][:1].isupper()]
 
     def zone_of(self, action, parameters):
+        if action == "CreateVolume":
+            return parameters.get("AvailabilityZone")
         if action != "RunInstances":
             return None
         try:

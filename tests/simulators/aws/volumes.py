@@ -138,7 +138,12 @@ def CreateVolume(world: Any, parameters: Thing) -> Any:
                            encrypted=parameters.get("Encrypted") == "true", instance=None, device=None,
                            ends_with_instance=False, modifications=[], snapshot=parameters.get("SnapshotId", ""))
         volume["tags"] = tags_of(parameters, "volume")
-        return volume_view(world, volume, "creating"), volume["id"]
+        view = volume_view(world, volume, "creating")
+        if world.settings["without_key"] == "gone":
+            remove(world, volume)
+        elif world.settings["without_key"]:
+            volume["state"] = "deleting"
+        return view, volume["id"]
 
     def again(identity: str) -> Thing:
         volume = world.kind("volume").get(identity)

@@ -3,7 +3,7 @@
 A plan is a list of rules; the first that fits a call is applied to it:
 
     {"action": "RunInstances",   of the call; "*": any; "changes": any that changes something
-     "zone": "us-west-2a",       only for launches there (kind capacity)
+     "zone": "us-west-2a",       only for launches and volumes there (kind capacity)
      "from": 1, "count": 1,      the calls that fit are counted from 1; count 0: all from there on
      "kind": "reset_before" | "reset_after" | "hold" | "slow" | "invisible",
                                  or an error by the name that its cloud has for it: "throttle", "error", "capacity"

@@ -9,6 +9,9 @@
 
 #include "plugins/common/cloud/objects/objects.h"
 
+/* In place of a machine type, where a zone had no capacity for a disk. */
+#define DISK_CAPACITY "disks"
+
 /* Whether no capacity for `type` was found in `zone`; whether none was found for `node` where it is to be. */
 bool place_is_refused(struct cloud *cloud, const char *zone, const char *type);
 bool place_is_lost(struct cloud *cloud, const char *node);

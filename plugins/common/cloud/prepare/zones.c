@@ -108,9 +108,10 @@ static const char *zone_of_companions(const struct preparation *preparation, con
 static void note_move(struct preparation *preparation, const struct demand *demand)
 {
     const char *earlier = json_get_string(demand->earlier, "zone"), *where = preparation_where(preparation, demand);
+    bool lacks_disks = demand->has_data_disk && place_is_refused(preparation->cloud, earlier, DISK_CAPACITY);
     if (demand->displaced && earlier)
         preparation_note(preparation, where, "%s currently has no capacity for %s: the node is placed in %s instead",
-                         earlier, demand->chosen_type, demand->chosen_zone);
+                         earlier, lacks_disks ? "a data disk" : demand->chosen_type, demand->chosen_zone);
     else if (demand->displaced) /* the cloud chooses its zone */
         preparation_note(preparation, where,
                          "a zone currently has no capacity for %s: the node is placed in another zone",

@@ -4,6 +4,8 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/inspect/discovery.h"
+#include "plugins/common/cloud/objects/places.h"
+#include "plugins/providers/aws/api/failure.h"
 
 /* What a gp3 has if nothing is asked for. A modification keeps a higher speed unless it names these. */
 #define GP3_IOPS 3000
@@ -150,6 +152,53 @@ static int volume_want_own(const struct objects *objects, const struct snapshot 
     return volume_want(objects, snapshot, list, object_text(object, "id"), object->inputs, ids);
 }
 
+/* ---- A new volume that fails ---- */
+
+static void volume_note_creation(const struct objects *objects, const struct object *object,
+                                 const struct aws_reply *reply)
+{
+    if (reply->error.code == MEMORIES_CAPACITY)
+        place_note_refused(objects->cloud, object_text(object, "node"), object_text(object, "zone"), DISK_CAPACITY);
+    if (!reply->error.code)
+        aws_note_start(aws_of(objects), objects->call, object->operation->token);
+}
+
+/* One look may show a new volume, and the next one not. No sighting is noted under its id. */
+static bool has_vanished(const struct objects *objects, const struct object *object, const struct observed *observed)
+{
+    if (observed->state != MEMORIES_STATE_ABSENT)
+        return false;
+    return observed->reason_code ||
+           !doubts_may_be_hidden(objects->cloud->doubts, object_text(object, "id"),
+                                 json_get_int(object->outputs, "created_ms", 0), plugin_host->now_ms(objects->call));
+}
+
+/* EC2 checks the key only after it has accepted the request, and then deletes the volume without giving a reason. */
+static int32_t volume_advance(struct objects *objects, struct object *object, struct observed *observed)
+{
+    const char *token = object->operation->token;
+    if (!token || aws_start_age_ms(aws_of(objects), objects->call, token) < 0)
+        return MEMORIES_OK;
+
+    bool is_lost = has_vanished(objects, object, observed);
+    if (is_lost || observed->state == MEMORIES_STATE_READY)
+        aws_forget_start(aws_of(objects), token);
+    if (!is_lost || !object->inputs)
+        return MEMORIES_OK;
+
+    const struct memories_error_detail error = {
+        .size = sizeof error,
+        .code = MEMORIES_DENIED,
+        .effect = MEMORIES_EFFECT_REFUSED,
+        .message =
+            "EC2 deleted the new volume before it was ready, as it does if the caller may not use the disk's key",
+        .hint = failure_hint(MEMORIES_DENIED, "Client.InvalidKMSKey"),
+    };
+    object_note_seen(objects, object);
+    object_fail(objects, object, &error);
+    return MEMORIES_OK;
+}
+
 /* ---- Volumes from snapshots, which may have copies of the original's tags ---- */
 
 static bool is_adopted(json_object *volume)
@@ -240,6 +289,7 @@ const struct kind kind_volume = {
     .takes_time = true,
     .created_with = { { "AvailabilityZone", "zone" }, { "Size", "size" }, { "VolumeType", "type" } },
     .fill = volume_fill,
+    .note_creation = volume_note_creation,
     .deleted_by = { { "VolumeId", "id" } },
     .id_member = "volumeId",
     .told = { "availabilityZone", "zone" },
@@ -249,5 +299,6 @@ const struct kind kind_volume = {
     .count_calls = volume_count_calls,
     .want = volume_want_own,
     .next_step = volume_own_step,
+    .advance = volume_advance,
     .update_all = objects_read,
 };

@@ -166,6 +166,9 @@ static void adopt(struct objects *objects, struct object *object, struct observe
 static void take_creation(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
     const struct kind *kind = object->kind;
+    if (kind->note_creation)
+        kind->note_creation(objects, object, reply);
+
     bool is_duplicate = kind->duplicate_code ? text_equals(reply->code, kind->duplicate_code)
                                              : failure_is(reply->code, FAILURE_DUPLICATE);
     bool exists = is_duplicate && !kind->tag_type && !kind->has_token && !kind->is_sole;

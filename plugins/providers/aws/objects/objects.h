@@ -85,6 +85,8 @@ struct kind {
      */
     struct parameter created_with[4];
     int (*fill)(const struct objects *objects, const struct object *object, json_object *parameters);
+    /* Learns how AWS has answered the creating request. NULL: it need not. */
+    void (*note_creation)(const struct objects *objects, const struct object *object, const struct aws_reply *reply);
     int (*fill_update)(const struct objects *objects, const struct object *object, json_object *parameters);
     /* Those of the deleting request, in the same way. */
     struct parameter deleted_by[2];

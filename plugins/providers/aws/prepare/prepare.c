@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/product/archive_role.h"
 #include "plugins/common/cloud/inspect/calls.h"
+#include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/aws/lower/firewall.h"
 #include "sdk/kit/plugin.h"
 
@@ -37,7 +38,8 @@ static int32_t usual_region(struct preparation *preparation, const char **region
 
 static bool is_offered(const struct preparation *preparation, const struct demand *demand, const char *zone)
 {
-    return machine_is_offered(preparation, demand->chosen_type, zone);
+    return machine_is_offered(preparation, demand->chosen_type, zone) &&
+           !(demand->has_data_disk && place_is_refused(preparation->cloud, zone, DISK_CAPACITY));
 }
 
 static bool is_in_internet(struct preparation *preparation)
