@@ -12,6 +12,7 @@
 #include "operations/record/record.h"
 #include "operations/session/events.h"
 #include "operations/session/options.h"
+#include "operations/session/protection.h"
 #include "operations/session/recording.h"
 #include "operations/status/report.h"
 
@@ -87,8 +88,11 @@ int change_carry_out(struct session *session, const struct update *update, uint3
     int failed = FIRST_FAILURE(care_change_design(session, update, &care, error),
                                care.only_care ? care_change_record(session, update, &care, error)
                                               : record_with_disks(session, update, flags, error));
-    if (failed)
+    if (failed) {
+        protection_amend_hints(session, error);
         return failed;
+    }
+
     session_audit(session, reasons[update->reason].word,
                   update->detail ? json_ref(update->detail) : describe(session, before));
     unattended_say(session, before);

@@ -17,6 +17,7 @@
 #include "operations/session/events.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
+#include "operations/session/protection.h"
 #include "operations/session/recording.h"
 #include "operations/session/secrets.h"
 #include "operations/status/programs.h"
@@ -166,6 +167,7 @@ int session_realize_beside_nodes(struct session *session, json_object *previous,
         service_tail_explain(session, &problem);
         copies_explain(session, &problem);
         consoles_tell(session, problem);
+        protection_amend_hints(session, &problem);
     }
 
     bool is_over = !session->lease; /* the deployment works, and nothing is left to do */

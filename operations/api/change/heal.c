@@ -297,8 +297,10 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
     bool is_named = healing.options.nodes || healing.options.force_new_cluster;
     if (healing_choose(&healing, flags, error) ||
         (!is_named &&
-         (session_revive_halted(healing.session, healing.names, error) || bring_back_first(&healing, error))))
+         (session_revive_halted(healing.session, healing.names, error) || bring_back_first(&healing, error)))) {
+        protection_amend_hints(healing.session, error);
         return NULL;
+    }
 
     AUTO_JSON json_object *config = json_ref(record_config(healing.session->record));
     const struct update update = { .reason = FOR_HEAL,

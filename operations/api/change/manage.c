@@ -29,7 +29,7 @@
 
 struct change {
     enum reason reason;
-    const char *goal; /* NULL: the recorded goal stays */
+    const char *goal;       /* NULL: the recorded goal stays */
     const char *no_changes; /* see outcome_since */
 };
 
@@ -145,6 +145,8 @@ static int carry_out(struct session *session, const struct change *change, uint3
         return after_failure_finish(session, error);
     if (!failed && change->reason == FOR_RESUME && !(flags & MEMORIES_NO_WAIT))
         failed = action_resume(session, error);
+    if (failed)
+        protection_amend_hints(session, error);
     if (failed || !session->lease)
         return failed;
 
