@@ -5,19 +5,19 @@ import os
 import re
 import stat
 from contextlib import suppress
-from itertools import islice
 from pathlib import PurePath
 
 from .base import Document, read
 from .entering import entry_for
 from .entry import KEPT, VOLUMES, read_image_config
-from .kept import CACHE_FILES_MAX, DATABASE_FILE, TRANSIENT, UPLOADS, list_names, walk
+from .kept import DATABASE_FILE, TRANSIENT, UPLOADS, list_names, walk
 from .node import Node
 from .settings import Settings
 from .volumes import KEPT_INSIDE, VOLUMES_INSIDE, volumes_of
 
 # Programs and their entrypoints write here at each start.
 SCRATCH = re.compile(r"(tmp|run|etc|dev|proc|sys|var/(cache|log|run|tmp|lock))$|(.*/)?(\.?cache|tmp|logs?|sessions)$")
+LAYER_FILES_MAX = 50000  # how many files of each container a status reads
 DATABASE_MARKS = "PG_VERSION", "ibdata1", "WiredTiger", "dump.rdb"
 ADVICE = "add the paths to volumes, or to workload.keep"
 
@@ -37,7 +37,7 @@ def is_disposable(node: Node, service: str, path: str) -> bool:
 
 
 def find_in_layers(node: Node) -> list[str]:
-    """The files that the services' containers have written, as "SERVICE:/PATH".
+    """The files that the services' containers have written, as "SERVICE:/PATH", and a remark if a search ends early.
 
     A layer also has a device for each deleted file, and a copy of each one that has only got another owner or mode.
     """
@@ -46,7 +46,11 @@ def find_in_layers(node: Node) -> list[str]:
         with suppress(OSError):
             service, layer = read(f"{table}/{number}/name"), f"{table}/{number}/layer"
             started_ns = os.lstat(layer).st_mtime_ns
-            for path in islice(walk(layer, may_be_data), CACHE_FILES_MAX):
+            for count, path in enumerate(walk(layer, may_be_data)):
+                if count == LAYER_FILES_MAX:
+                    found.append(f"{service}:(more than {count} files, not all checked)")
+                    break
+
                 info = os.lstat(f"{layer}/{path}")
                 is_written = stat.S_ISREG(info.st_mode) and info.st_size and info.st_mtime_ns >= started_ns
                 if is_written and not is_disposable(node, service, path):

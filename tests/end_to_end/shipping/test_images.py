@@ -10,7 +10,7 @@ from pathlib import Path
 from unittest import mock
 
 from updater.base import Refusal
-from updater.container_data import mounted_places
+from updater.container_data import mounted_places, report_layers
 from updater.entering import entry_for
 from updater.image import fetch_images
 from updater.layout import Layout
@@ -38,6 +38,30 @@ class Case(unittest.TestCase):
 
     def settings(self, **document):
         return parse_settings(document, self.node.layout, {})
+
+
+class Layers(Case):
+    def setUp(self):
+        super().setUp()
+        container = Path(self.node.layout.container_table, "1")
+        self.layer = container / "layer"
+        (self.layer / "app/deep").mkdir(parents=True)
+        (container / "name").write_text("web")
+
+    def test_a_database_is_found_behind_many_other_files(self):
+        for number in range(2100):
+            (self.layer / f"app/{number}").touch()
+        (self.layer / "app/deep/notes.db").write_text("notes")
+
+        self.assertIn("web:/app/deep/notes.db", report_layers(self.node).get("message", ""))
+
+    def test_a_search_that_ends_early_says_so(self):
+        for name in "abc":
+            (self.layer / "app" / name).touch()
+
+        self.assertEqual(report_layers(self.node), {})
+        with mock.patch("updater.container_data.LAYER_FILES_MAX", 2):
+            self.assertIn("web:(more than 2 files, not all checked)", report_layers(self.node)["caches"])
 
 
 class Data(Case):
