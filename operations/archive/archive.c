@@ -68,6 +68,7 @@ struct archive_command archive_list_command(const char *directory, const char *l
 {
     static const char script[] = "cd \"$1\" && exec find . -xdev -ignore_readdir_race "
                                  "'(' -path ./lost+found -o -path ./.memories-restore -o -path \"./$2\" ')' -prune "
+                                 "-o -type f -links +1 -printf 'h %s %P\\0%i\\0' "
                                  "-o ! -type d -printf '%y %s %P\\0%l\\0'";
     return (struct archive_command){ { "sh", "-c", script, "sh", directory, left_out ? left_out : ARCHIVE_MARKER } };
 }

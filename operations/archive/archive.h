@@ -26,7 +26,8 @@ struct archive_command {
 };
 struct archive_command archive_command(const char *file, const char *directory, const char *exclusion);
 /* The words of a command that lists what such an archive would have, with sockets and without directories. Each entry
- * is "TYPE BYTES NAME" and a link's target, both ended by a NUL. left_out: one more path in the directory, or NULL. */
+ * is "TYPE BYTES NAME" and a link's target, both ended by a NUL. A file with several names has the type h, and its
+ * inode as the target. left_out: one more path in the directory, or NULL. */
 struct archive_command archive_list_command(const char *directory, const char *left_out);
 /* Runs a tar command, on this machine or through a login, whose own failure has the exit code lost_code (0: none).
  * changes: NULL if files must not change while they are read; otherwise an array, which gets a text for those that did.

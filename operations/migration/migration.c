@@ -293,6 +293,17 @@ int migration_report_failure(struct session *session, memories_error **error)
     return MEMORIES_FAILED;
 }
 
+/* After the undo nothing can start it. A start that fails ends this refusal too, so a broken target bars no way back.
+ */
+static int refuse_stopped_target(const struct migration *migration, memories_error **error)
+{
+    const char *id = migration->target->id;
+    error_set(error, MEMORIES_CONFLICT, "%s is stopped, so its writes can't be saved in a backup; nothing was changed",
+              id);
+    error_hint(error, "run `memories start %s`, and repeat this command, even if the start fails", id);
+    return MEMORIES_CONFLICT;
+}
+
 static int turn_back(struct migration *migration, uint32_t flags, memories_error **error)
 {
     enum migration_phase phase = phase_of(migration);
@@ -311,11 +322,13 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
     if (loses_writes && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         return error_with_hint(
             error, MEMORIES_CONFLICT,
-            "to roll back anyway, add --allow-data-loss; if the new deployment is running, the writes "
+            "to roll back anyway, add --allow-data-loss; unless the new deployment is broken, the writes "
             "that it has accepted are saved in a backup first",
             "%s lacks the writes that %s has accepted since the migration", migration->source->id,
             migration->target->id);
 
+    if (loses_writes && record_has_goal(migration->target->record, "stopped"))
+        return refuse_stopped_target(migration, error);
     if (loses_writes && json_set_bool(migration->journal, "has_writes", true))
         return error_no_memory(error);
 

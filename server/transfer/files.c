@@ -39,6 +39,19 @@ static bool is_taken(const struct location *location, const void *context)
            strcmp(location->path, WORKLOAD_VOLUMES);
 }
 
+static int check_hard_link(const struct pax_member *member, void *transfer, struct problem *problem)
+{
+    if (member->kind != PAX_HARD_LINK)
+        return 0;
+
+    const struct location location = member_locate(transfer, member->name);
+    const struct location original = member_locate(transfer, member->link);
+    if (!is_taken(&location, transfer) || (is_taken(&original, transfer) && !strcmp(original.place, location.place)))
+        return 0;
+    return FAIL(problem, "%.150s is a hard link to %.150s, which is in another volume; replace it by a copy",
+                member->name, member->link);
+}
+
 static int find_container_user(const struct pax_member *member, void *context, struct problem *problem)
 {
     struct pass *pass = context;
@@ -110,11 +123,9 @@ static int write_member(const struct pass *pass, const struct pax_member *member
         set_owner_on_standalone(pass, path, &moved);
 
     if (member->kind == PAX_HARD_LINK) {
-        const struct location original = member_locate(transfer, member->link);
-        if (!is_taken(&original, transfer) || strcmp(original.place, pass->place))
-            return FAIL(problem, "%.150s is a hard link to %.150s, which is in another volume; replace it by a copy",
-                        member->name, member->link);
-        moved.link = link = name_in_target(pass, original.path, false);
+        if (check_hard_link(member, pass->transfer, problem))
+            return problem->status;
+        moved.link = link = name_in_target(pass, member_locate(transfer, member->link).path, false);
     }
 
     if (!moved.name || !moved.link)
@@ -158,8 +169,10 @@ int transfer_files(struct transfer *transfer, struct problem *problem)
 {
     struct pass pass = { .transfer = transfer };
     int status = members_account(transfer, is_taken, transfer, problem);
-    if (status || transfer->is_list)
+    if (status)
         return status;
+    if (transfer->is_list)
+        return members_walk(transfer, check_hard_link, transfer, problem);
 
     if (transfer->to == SWARMED && transfer->is_in_container)
         status = pax_walk(&transfer->source, find_container_user, &pass, problem);

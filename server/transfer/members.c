@@ -100,6 +100,8 @@ bool member_is_special(const struct pax_member *member)
 static char kind_of_type(char type)
 {
     switch (type) {
+    case 'h':
+        return PAX_HARD_LINK;
     case 'l':
         return PAX_SYMBOLIC_LINK;
     case 'c':
@@ -125,6 +127,21 @@ static bool read_entry(const char *entry, const char *link, struct pax_member *m
     return *end == ' ';
 }
 
+/* As in an archive, the first name of an inode is the file, and the others lead to that name. */
+static int resolve_inode(json_object *first_names, struct pax_member *member, struct problem *problem)
+{
+    const char *inode = member->link, *first = json_get_string(first_names, inode);
+    if (first) {
+        member->link = first;
+        member->bytes = 0;
+        return 0;
+    }
+
+    member->kind = PAX_FILE;
+    member->link = "";
+    return json_set_string(first_names, inode, member->name) ? problem_no_memory(problem) : 0;
+}
+
 /* A NUL ends each entry, and the target of a link that follows it. */
 static int walk_list(const struct source *source, pax_visitor *visit, void *context, struct problem *problem)
 {
@@ -136,10 +153,15 @@ static int walk_list(const struct source *source, pax_visitor *visit, void *cont
 
     int status = 0;
     AUTO_FREE char *entry = NULL, *link = NULL;
+    AUTO_JSON json_object *first_names = json_object_new_object();
     for (size_t room = 0, link_room = 0; !status && getdelim(&entry, &room, '\0', list) > 0;) {
         struct pax_member member;
-        bool is_sound = getdelim(&link, &link_room, '\0', list) > 0 && read_entry(entry, link, &member);
-        status = is_sound ? visit(&member, context, problem) : FAIL(problem, "the list of files is damaged");
+        if (getdelim(&link, &link_room, '\0', list) <= 0 || !read_entry(entry, link, &member))
+            status = FAIL(problem, "the list of files is damaged");
+        else if (member.kind == PAX_HARD_LINK)
+            status = resolve_inode(first_names, &member, problem);
+        if (!status)
+            status = visit(&member, context, problem);
     }
 
     if (!status && !feof(list))

@@ -84,8 +84,8 @@ class Files(Case):
     def survey(self, *options: str) -> Any:
         source = self.home / "list"
         with open(source, "wb") as file:
-            subprocess.run(["find", self.data, "!", "-type", "d", "-printf", r"%y %s %P\0%l\0"], stdout=file,
-                           check=True)
+            subprocess.run(["find", self.data, "-type", "f", "-links", "+1", "-printf", r"h %s %P\0%i\0", "-o",
+                            "!", "-type", "d", "-printf", r"%y %s %P\0%l\0"], stdout=file, check=True)
         subprocess.run([PROGRAM, "--file", source, "--list", "--from=standalone", "--scratch", self.home, *self.WANTED,
                         *options], check=True)
         return json.loads((self.home / "report.json").read_text())
@@ -214,6 +214,8 @@ class Files(Case):
     def test_a_link_between_volumes_is_refused(self) -> None:
         os.link(self.data / "own", self.data / ".volumes/media/same")
         self.assertIn("is a hard link", self.run_program(self.pack(), "swarmed", *self.WANTED)[1])
+        with self.assertRaises(subprocess.CalledProcessError):
+            self.survey()
 
     def test_damage(self) -> None:
         self.check_damage(self.pack(), "swarmed", *self.WANTED)

@@ -86,6 +86,10 @@ echo "going back saves later writes, up to the last one, in a backup"
 remember later 'Written to the cluster'
 expect 1 memories migrate notes --undo
 contains "$err" "lacks the writes"
+expect 0 memories stop notes
+expect 1 memories migrate notes --undo --allow-data-loss
+contains "$err" "is stopped, so its writes can't be saved"
+expect 0 memories start notes
 LOAD_PAUSE_S=0.02 begin_notes
 expect 0 memories migrate notes --undo --allow-data-loss
 end_load "going back"
