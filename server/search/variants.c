@@ -14,6 +14,7 @@
 #define ID_PREFIX_LETTERS_MIN 7 /* of a word with digits, as of a commit */
 #define TYPO_LETTERS_MIN 6      /* with one less, only a missing letter and a swap are tried */
 #define TYPO_LETTERS_MAX 24
+#define HEAD_LETTERS_MIN 6 /* of the root of a word in ASCII, which may as well be English */
 #define STEMS_REQUIRED_MAX 32
 
 _Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN,
@@ -193,6 +194,19 @@ static bool seek_compounds(struct sought *sought, const struct term *term, struc
            (!plain.length || dictionary_add(&sought->prefixes, tail_key(plain, &room)) != NO_KEY);
 }
 
+/* "Erdnüsse" finds "Erdnussallergie", by the stems of other languages than English. German nouns have a capital. */
+static bool seek_heads(struct sought *sought, const struct term *term)
+{
+    const struct word *word = term->word;
+    size_t least = word->is_ascii ? HEAD_LETTERS_MIN : PREFIX_LETTERS_MIN;
+    bool is_inflected = term->root.length < word->letters.length;
+    if (term->root.length < least || !is_inflected || word->digits || (word->is_ascii && !word->capitals))
+        return true;
+
+    const struct key stem = { term->root.bytes - strlen("~"), term->root.length + strlen("~") };
+    return dictionary_add(&sought->prefixes, stem) != NO_KEY;
+}
+
 static bool may_be_short_name(const struct word *word, struct key plain)
 {
     bool is_plain = !word->digits && !word->is_mixed && !word->sign;
@@ -242,7 +256,7 @@ bool note_set_add_variants(struct note_set *set, struct corrector *corrector, st
     if (letters < (word->digits ? ID_PREFIX_LETTERS_MIN : PREFIX_LETTERS_MIN) || term->is_derived)
         plain.length = 0;
     if ((plain.length && dictionary_add(&sought.prefixes, letters_key(&plain)) == NO_KEY) ||
-        !seek_compounds(&sought, term, letters_key(&plain), is_short_name))
+        !seek_compounds(&sought, term, letters_key(&plain), is_short_name) || !seek_heads(&sought, term))
         return false;
 
     AUTO_BUFFER struct buffer text = { 0 };

@@ -151,11 +151,13 @@ class Examples(Case):
             ("Wann muss ich zum Arzt?", "Der Zahnarzttermin ist am Montag"), ("Häuser", "Krankenhaus"),
             ("versicherungen", "Haftpflichtversicherung"), ("verzekering", "de ziektekostenverzekering is duur"),
             ("försäkring", "hemförsäkringen"), ("Hagelschäden", "Schäden durch Hagel"), ("Tür", "Türschloss"),
+            ("Erdnüsse", "Erdnussallergie"), ("Häuser", "Die Haustür klemmt"), ("Allergien", "Der Allergietest"),
         ]:
             self.assertEqual(self.order(query, text, "zebra"), [0], query)
             self.assertEqual(self.find(query, fuzzy=False) + self.find(f'"{query}"'), [], query)
         self.assertEqual(self.order("Schäden", {"text": "x", "tags": {"title": "Hagelschäden"}}, "zebra"), [0])
         self.assertEqual(self.order("ration", "The operation is over"), [])
+        self.assertEqual(self.order("Kinder", "Kindle reader"), [])  # so short a root begins too many words
 
     def test_a_question_finds_a_noun_of_one_character(self) -> None:
         for notes, questions in [
