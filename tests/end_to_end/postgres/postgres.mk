@@ -3,7 +3,7 @@ sanitized_tests += %D%/life.sh %D%/changes.sh
 system_tests += %D%/failover.sh %D%/faults.sh
 EXTRA_DIST += %D%/writers.py
 sanitized_tests += %D%/backup.sh %D%/blocked.sh %D%/damage.sh %D%/data_loss.sh %D%/restore.sh %D%/young_primary.sh
-plain_tests += %D%/loader.sh %D%/late_founder.sh %D%/user_data.sh
+plain_tests += %D%/loader.sh %D%/interrupted_move.sh %D%/late_founder.sh %D%/user_data.sh
 system_tests += %D%/cloud_booted.sh %D%/hosts_booted.sh %D%/shipped.sh %D%/launcher_in_etcd.sh
 plain_tests += %D%/adopted_slots.sh %D%/balancer.sh %D%/diverged_clone.sh %D%/rewind.sh %D%/slots.sh %D%/timelines.sh
 
