@@ -1,10 +1,12 @@
 """What node/postgresql can't do under its own account: getting its files back, and making its clients wait."""
+import math
 import os
 import socket
 import stat
 import struct
 import time
 from contextlib import suppress
+from enum import Enum, auto
 from typing import Callable
 
 from .base import last_lines, try_to_write
@@ -50,28 +52,41 @@ def keep_postgresql(layout: Layout) -> None:
         try_to_write(path, b'APT::NeverAutoRemove:: "^postgresql-";\n')
 
 
-def database_answers(node: Node) -> bool:
+class Reply(Enum):
+    READY = auto()
+    NOT_YET = auto()
+    SILENCE = auto()  # The server's socket is open, but nobody serves it.
+
+
+def ask_database(node: Node) -> Reply:
     """Sends the StartupMessage of PostgreSQL's protocol 3.0. One that starts or stops answers with the code 57P03."""
     if (program := node.processes.programs.get(DATABASE)) and relay_port(program):
         with socket.socket() as connection:  # the programs start also while the cluster is away
-            return not connection.connect_ex(("127.0.0.1", relay_port(program)))
+            return Reply.NOT_YET if connection.connect_ex(("127.0.0.1", relay_port(program))) else Reply.READY
     parameters = b"user\0app\0\0"
     with suppress(OSError), socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(5)
-        connection.connect(node.layout.database_sockets + "/.s.PGSQL.5432")
-        connection.sendall(struct.pack("!IHH", 8 + len(parameters), 3, 0) + parameters)
-        answer = connection.recv(4096)
-        return bool(answer) and b"\0C57P03\0" not in answer
-    return False
+        try:
+            connection.connect(node.layout.database_sockets + "/.s.PGSQL.5432")
+            connection.sendall(struct.pack("!IHH", 8 + len(parameters), 3, 0) + parameters)
+            answer = connection.recv(4096)
+        except (socket.timeout, BlockingIOError):  # The second means that the socket's queue is full.
+            return Reply.SILENCE
+        if answer and b"\0C57P03\0" not in answer:
+            return Reply.READY
+    return Reply.NOT_YET
 
 
-def await_database(node: Node, goes_on: Callable[[], bool]) -> bool:
-    """Returns False when `goes_on` does."""
-    while DATABASE in node.layout.users and not database_answers(node):
-        if not goes_on():
-            return False
+def await_database(node: Node, goes_on: Callable[[], bool], silence_s: float = math.inf) -> Reply:
+    """Returns the last reply: when it is READY, `goes_on` returns False, or the silence has lasted so long."""
+    heard_at = time.monotonic()
+    while DATABASE in node.layout.users and (reply := ask_database(node)) != Reply.READY:
+        if reply != Reply.SILENCE:
+            heard_at = time.monotonic()
+        if not goes_on() or time.monotonic() > heard_at + silence_s:
+            return reply
         time.sleep(0.1)
-    return True
+    return Reply.READY
 
 
 def database_output(layout: Layout) -> str:

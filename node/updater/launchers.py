@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Optional
 
 from .base import Refusal, listen_at, peer_of, spawn
-from .database import await_database, database_output, give_database, relay_port
+from .database import Reply, await_database, database_output, give_database, relay_port
 from .layout import CACHE, DATABASE, Layout
 from .memory import rank_service
 from .node import Node
@@ -21,6 +21,7 @@ from .settings import Service
 
 RESUMPTION_S = 3
 CACHE_START_S = 60
+DATABASE_SILENCE_S = 60
 
 Outdated = dict[str, Optional[Process]]  # the services that have to start, each with what it has started last
 
@@ -179,7 +180,7 @@ def restart_cache(node: Node, wanted: dict[str, Program]) -> None:
 
 
 def start_database(node: Node, wanted: dict[str, Program]) -> None:
-    """Waits until the database answers, however long it takes to load a backup; but not if it keeps ending."""
+    """Waits until the database answers, however long a backup takes to load; but not if it hangs or keeps ending."""
     if DATABASE not in wanted:
         return
     if relay_port(wanted[DATABASE]) and os.path.exists(node.layout.data + "/.database/dump.sql.gz"):
@@ -197,5 +198,9 @@ def start_database(node: Node, wanted: dict[str, Program]) -> None:
             alive_at = time.monotonic() if process.is_alive() else alive_at
         return len(seen) < 4 and time.monotonic() < alive_at + 40
 
-    if not await_database(node, goes_on):
+    reply = await_database(node, goes_on, DATABASE_SILENCE_S)
+    if reply == Reply.SILENCE:
+        raise Refusal(422, f"the database has not responded for {DATABASE_SILENCE_S} s; if it is suspended or hangs, "
+                           "restart the deployment with `memories restart`", database_output(node.layout))
+    if reply != Reply.READY:
         raise Refusal(422, "the database does not start", database_output(node.layout))

@@ -1,7 +1,7 @@
 # The topology standalone on this machine, and the image of its default server.
 sanitized_tests += %D%/data.sh %D%/image.sh %D%/life.sh %D%/uses.sh %D%/workload_updates.sh
 plain_tests += %D%/database.sh %D%/database_tcp.sh %D%/dockerfile.sh %D%/in_vain.sh %D%/keep.sh %D%/static_site.sh
-plain_tests += %D%/killed_rotation.sh %D%/node_passwords.sh %D%/power_cut.sh %D%/verdict_writes.sh
+plain_tests += %D%/hung_database.sh %D%/killed_rotation.sh %D%/node_passwords.sh %D%/power_cut.sh %D%/verdict_writes.sh
 sanitized_tests += %D%/terminal.sh
 plain_tests += %D%/verdict.sh %D%/verdict_database.sh %D%/verdict_gateway.sh %D%/verdict_login.sh
 EXTRA_DIST += tests/end_to_end/lib/verdict.sh tests/end_to_end/lib/application.sh tests/end_to_end/lib/dockerfile.sh
