@@ -57,7 +57,7 @@ node/guest.sh node/guest_packages.sh: node/scripts/guest.sh node/scripts/guest_p
 # The receiver is in the nodes' user data. The updater is sent to it as one text, with the package as a zip.
 updater_modules = \
 	node/updater/__init__.py node/updater/accounts.py node/updater/base.py node/updater/build.py \
-	node/updater/build_report.py node/updater/own_programs.py node/updater/passwords.py \
+	node/updater/build_report.py node/updater/own_programs.py node/updater/passwords.py node/updater/recovery.py \
 	node/updater/commands.py node/updater/cron.py node/updater/database.py node/updater/executables.py \
 	node/updater/files.py node/updater/fill.py node/updater/gateway.py node/updater/handler.py node/updater/health.py \
 	node/updater/heap.py node/updater/jobs.py node/updater/launchers.py node/updater/layout.py node/updater/manifest.py \

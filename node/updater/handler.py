@@ -36,6 +36,7 @@ from .own_programs import with_kept_programs
 from .passwords import reported_passwords
 from .processes import COMMAND
 from .programs import files_of, programs_of
+from .recovery import with_last_rebuild
 from .release import data_await_release, data_lack_release, helpers_among
 from .sandbox import BUILD_HOME
 from .saved_build import saved_name
@@ -182,6 +183,7 @@ class Handler:
         update = task.update
         try:
             update.settings = with_kept_programs(self.node, update.settings, update.occasion.kept_programs)
+            update.settings = with_last_rebuild(self.node, update.settings, update.occasion)
             if lacking := self.lacking_bundles(update):
                 task.answer = 409, {"message": "waiting for the new files", "bundles": lacking}
             else:

@@ -144,6 +144,7 @@ class Occasion:
     is_update: bool = False  # and not a rollback, or a repair
     may_lose_data: bool = False
     tools: dict[str, str] = field(default_factory=dict)  # as in State
+    recovered_at_ms: int = 0  # see recovery.py
     kept_programs: list[str] = field(default_factory=list)  # see own_programs.py
     revoked_passwords: list[str] = field(default_factory=list)  # see passwords.py
 

@@ -50,6 +50,8 @@ class State:
     tools: dict[str, str] = field(default_factory=dict)  # the version that was chosen for "TOOL RANGE"
     images: list[str] = field(default_factory=list)  # the keys of the ready images of the last two versions
     rebuilt: str = ""  # that of the settings for which the builds' caches were filled
+    recovered_at_ms: int = 0  # This and the next field belong to recovery.py.
+    rebuilt_before_recovery: str = ""
     adopting: dict[str, int] = field(default_factory=dict)  # when the places of newly kept paths were filled, in ns
     unsaved: str | None = None  # the previous tree, until the files that programs have written to it are copied
     slot: int = 0  # which of the two ports of a service that overlaps serves

@@ -28,6 +28,7 @@ from .overlap import Versions, needs_hold
 from .passwords import Passwords, choose_passwords, current_passwords, store_passwords
 from .processes import Program
 from .programs import PlannedFile, files_of, programs_of
+from .recovery import with_unmarked_pins
 from .release import AWAITS_RELEASE, JOBS_WAIT_S, await_jobs, run_release
 from .routes import changes_only_maintenance_page
 from .saved_build import drop_saved_builds, pack_build, save_build
@@ -305,7 +306,8 @@ class Update:
     def report(self) -> dict[str, object]:
         """The members of an answer that are there only if they have content."""
         node = self.node
-        members = {"tools": node.state.tools, "notes": list(node.notes), "warnings": list(node.warnings)}
+        tools = with_unmarked_pins(node.state.tools, node.state.rebuilt_before_recovery)
+        members = {"tools": tools, "notes": list(node.notes), "warnings": list(node.warnings)}
         return {name: value for name, value in members.items() if value}
 
     def apply_to_builder(self) -> dict[str, object]:

@@ -163,7 +163,8 @@ static int add_occasion(json_object *settings, const struct session *session)
     int failed =
         json_fill(occasion, JSON_INT("release", number), JSON_INT("oldest_release", number - STORE_RELEASES_MAX - 1),
                   JSON_BOOL("is_update", session->options.reason == FOR_UPDATE),
-                  JSON_BOOL("may_lose_data", session->options.may_lose_data), JSON_OPTIONAL_REF("tools", tools));
+                  JSON_BOOL("may_lose_data", session->options.may_lose_data), JSON_OPTIONAL_REF("tools", tools),
+                  JSON_OPTIONAL_REF("recovered_at_ms", json_get(record_recovered(record), "at_ms")));
     if (failed || !pending_is_restoring(record, "check"))
         return failed;
     return json_set_new(occasion, "restored_bundles", bundles ? json_ref(bundles) : json_object_new_array());

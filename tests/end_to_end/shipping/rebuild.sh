@@ -60,6 +60,20 @@ has_mark a "$first"
 expect 0 memories rollback a 1
 has_mark a ""
 
+echo "after recover, the node keeps its mark, which is then that of the first release"
+for name in b c; do expect 0 memories delete $name --yes; done
+expect 0 memories update a --rebuild
+last=$(mark_of a)
+id=$(memories show a --json | jq -r .id)
+rm "$MEMORIES_STATE_DIR"/memories.db*
+expect 0 memories recover "$id" a.yaml
+expect 0 memories update a a.yaml --set workload.environment.A=3
+has_mark a "$last"
+expect 0 memories update a --rebuild
+different "$(mark_of a)" "$last" "each rebuild has its own mark"
+expect 0 memories rollback a
+has_mark a "$last"
+
 echo "a deployment without a build is refused"
 expect 0 memories update a --set workload.build=null
 before=$(memories releases a --json)

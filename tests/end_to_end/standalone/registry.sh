@@ -47,6 +47,18 @@ equal "$(get /)" 2
 expect 0 memories rollback a 1
 equal "$(get /)" 1
 
+echo "a recovered deployment keeps the image of its last rebuild, and so does its backup"
+expect 0 memories update a --rebuild
+id=$(memories show a --json | jq -r .id)
+rm "$MEMORIES_STATE_DIR"/memories.db*
+expect 0 memories recover "$id" a.yaml --secret registry=right
+expect 0 memories update a a.yaml --set workload.environment.A=c
+equal "$(get /)" 2
+expect 0 memories backup a a.backup
+expect 0 memories delete a --yes
+expect 0 memories deploy --from a.backup --secret registry=right
+equal "$(get /)" 2
+
 echo "with overlap, no request fails while a key of the image changes"
 # changes KEY VALUE PATH TEXT [OPTION…] - the server then finds this text at that path
 changes() {
