@@ -150,8 +150,11 @@ int origin_open(struct program *program, const char *path, struct origin *origin
                                      "file");
     } else if (program_has(program, OPTION_PARTIAL)) {
         return report_usage(program, "--partial needs an archive, but the source is a backup file");
-    } else if (!(origin->file = memories_backup_file_open(program->context, path, &error))) {
-        return report_error(program, error);
+    } else {
+        memories_context_set_timeout(program->context, program->settings.timeout_seconds);
+        origin->file = memories_backup_file_open(program->context, path, &error);
+        if (!origin->file)
+            return report_error(program, error);
     }
     if (code != EXIT_OK || memories_backup_file_json(origin->file))
         return code;

@@ -22,6 +22,7 @@ base_sources += %D%/embedded.h
 base_sources += %D%/encoding.c
 base_sources += %D%/encoding.h
 base_sources += %D%/entries.h
+base_sources += %D%/flock.h
 base_sources += %D%/fnv.h
 base_sources += %D%/fs.c
 base_sources += %D%/fs.h

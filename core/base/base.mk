@@ -4,6 +4,7 @@ core_sources += \
 	%D%/crypto.c %D%/crypto.h \
 	%D%/error.c %D%/error.h \
 	%D%/file.c %D%/file.h \
+	%D%/file_lock.c %D%/file_lock.h \
 	%D%/hint_options.c %D%/hint_options.h \
 	%D%/hint_parts.c %D%/hint_parts.h \
 	%D%/holder.c %D%/holder.h \

@@ -15,6 +15,7 @@
 
 #include "common/base/clock.h"
 #include "core/base/error.h"
+#include "core/base/file_lock.h"
 #include "core/base/json.h"
 #include "core/base/user.h"
 #include "core/store/seal.h"
@@ -245,10 +246,7 @@ static int lock_directory(const char *directory, int *fd, memories_error **error
     *fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (*fd < 0)
         return error_set_errno(error, errno, "can't open the state directory %s", directory);
-    while (flock(*fd, LOCK_EX))
-        if (errno != EINTR)
-            return error_set_errno(error, errno, "can't lock the state directory %s", directory);
-    return 0;
+    return file_lock(*fd, LOCK_EX, directory, error);
 }
 
 /* SQLite creates its -wal and -shm files with the mode of the main file, so that one is created here. An existing file

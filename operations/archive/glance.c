@@ -31,7 +31,8 @@ static void judge_data(struct glance *glance, struct backup_stream *stream, json
 void glance_take(struct glance *glance, int fd, const char *passphrase, json_object *ignored)
 {
     *glance = (struct glance){ 0 };
-    AUTO_BACKUP_STREAM struct backup_stream *stream = lseek(fd, 0, SEEK_SET) ? NULL : backup_stream_new(fd, "", NULL);
+    AUTO_BACKUP_STREAM struct backup_stream *stream =
+        lseek(fd, 0, SEEK_SET) ? NULL : backup_stream_new(fd, "", 0, NULL);
     if (!stream)
         return;
     if (backup_stream_is_sealed(stream)) {

@@ -126,11 +126,13 @@ static void end_input(memories_backup_file *source)
 }
 
 /* *is_lasting: it can be opened by its path again. */
-static int open_input(memories_backup_file *source, const char *path, bool *is_lasting, memories_error **error)
+static int open_input(memories_backup_file *source, const char *path, int64_t silence_ms, bool *is_lasting,
+                      memories_error **error)
 {
     struct stat info;
     bool is_standard = !strcmp(path, "-");
-    source->input = is_standard ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
+    int flags = O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK; /* the stream waits for a named pipe's writer */
+    source->input = is_standard ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : open(path, flags);
     if (source->input < 0 || fstat(source->input, &info))
         return error_set_errno(error, errno, "can't open %s", source->name);
     if (isatty(source->input))
@@ -138,7 +140,7 @@ static int open_input(memories_backup_file *source, const char *path, bool *is_l
     if (S_ISDIR(info.st_mode))
         return backup_refuse(source->name, "is not a file", error);
     *is_lasting = !is_standard && S_ISREG(info.st_mode) && info.st_nlink;
-    source->stream = backup_stream_new(source->input, source->name, error);
+    source->stream = backup_stream_new(source->input, source->name, silence_ms, error);
     return source->stream ? 0 : MEMORIES_INVALID;
 }
 
@@ -148,11 +150,6 @@ static int take_plain(memories_backup_file *source, const char *lasting, memorie
     int failed = lasting ? 0 : copy_plain(source, &copy, error);
     end_input(source);
     return failed ? failed : backup_source_settle(source, lasting ? lasting : copy, error);
-}
-
-memories_backup_file *backup_source_open(const char *path, const char *parent, memories_error **error)
-{
-    return backup_source_open_as(path, strcmp(path, "-") ? path : "standard input", parent, error);
 }
 
 memories_backup_file *backup_source_new(const char *name, const char *parent, memories_error **error)
@@ -165,18 +162,30 @@ memories_backup_file *backup_source_new(const char *name, const char *parent, me
     return source && source->name && source->parent ? STEAL(source) : error_null(error);
 }
 
-memories_backup_file *backup_source_open_as(const char *path, const char *name, const char *parent,
-                                            memories_error **error)
+static memories_backup_file *open_source(const char *path, const char *name, const char *parent, int64_t silence_ms,
+                                         memories_error **error)
 {
     AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_new(name, parent, error);
     bool is_lasting = false;
     if (!source)
         return NULL;
     sweep(parent);
-    int failed = open_input(source, path, &is_lasting, error);
+    int failed = open_input(source, path, silence_ms, &is_lasting, error);
     if (!failed && !backup_stream_is_sealed(source->stream))
         failed = take_plain(source, is_lasting ? path : NULL, error);
     return failed ? NULL : STEAL(source);
+}
+
+memories_backup_file *backup_source_open(const char *path, const char *parent, int64_t silence_ms,
+                                         memories_error **error)
+{
+    return open_source(path, strcmp(path, "-") ? path : "standard input", parent, silence_ms, error);
+}
+
+memories_backup_file *backup_source_open_as(const char *path, const char *name, const char *parent,
+                                            memories_error **error)
+{
+    return open_source(path, name, parent, 0, error);
 }
 
 int backup_source_unseal(memories_backup_file *source, const char *passphrase, backup_header_fn *on_header,

@@ -28,8 +28,9 @@ struct memories_backup_file {
 };
 
 /* path: "-" is standard input. parent: an existing directory. A file that is not sealed is checked as by
- * backup_file_open. */
-memories_backup_file *backup_source_open(const char *path, const char *parent, memories_error **error);
+ * backup_file_open. silence_ms: see backup_stream_new. */
+memories_backup_file *backup_source_open(const char *path, const char *parent, int64_t silence_ms,
+                                         memories_error **error);
 memories_backup_file *backup_source_open_as(const char *path, const char *name, const char *parent,
                                             memories_error **error);
 /* For a caller who writes the plain file: a source without one; that file's descriptor, or a negative code, and its

@@ -2,9 +2,11 @@
 #include "operations/archive/stream.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "common/base/buffer.h"
@@ -16,6 +18,7 @@
 struct backup_stream {
     int fd;
     const char *name;
+    int64_t silence_ms;
     char line[SEALING_LINE_BYTES];
     struct sealing *sealing;
     bool has_ended;
@@ -23,18 +26,32 @@ struct backup_stream {
     unsigned char chunk[SEALING_CHUNK_BYTES + SEALING_TAG_BYTES];
 };
 
+/* A named pipe that has had no writer yet is not readable either. */
+static int await_data(const struct backup_stream *stream, memories_error **error)
+{
+    struct pollfd input = { .fd = stream->fd, .events = POLLIN };
+    int timeout_ms = stream->silence_ms ? (int)MIN(stream->silence_ms, INT_MAX) : -1;
+    if (TEMP_FAILURE_RETRY(poll(&input, 1, timeout_ms)))
+        return 0;
+
+    return error_with_hint(error, MEMORIES_TIMEOUT, "check the program that writes the backup, or allow more time",
+                           "no data has arrived from %s for %d s", stream->name, timeout_ms / 1000);
+}
+
 /* Fills the buffer, unless the file ends. */
 static int read_full(struct backup_stream *stream, void *bytes, size_t room, size_t *got, memories_error **error)
 {
     for (*got = 0; *got < room;) {
+        int failed = await_data(stream, error);
+        if (failed)
+            return failed;
+
         ssize_t more = read(stream->fd, (char *)bytes + *got, room - *got);
         if (!more)
             break;
         if (more > 0)
             *got += (size_t)more;
-        else if (errno == EAGAIN)
-            poll(&(struct pollfd){ .fd = stream->fd, .events = POLLIN }, 1, -1);
-        else if (errno != EINTR)
+        else if (errno != EAGAIN && errno != EINTR)
             return error_set_errno(error, errno, "can't read %s", stream->name);
     }
     return 0;
@@ -53,13 +70,14 @@ static int read_line(struct backup_stream *stream, memories_error **error)
     return backup_stream_is_sealed(stream) ? sealing_check_line(stream->line, stream->name, error) : 0;
 }
 
-struct backup_stream *backup_stream_new(int fd, const char *name, memories_error **error)
+struct backup_stream *backup_stream_new(int fd, const char *name, int64_t silence_ms, memories_error **error)
 {
     AUTO_BACKUP_STREAM struct backup_stream *stream = calloc(1, sizeof *stream);
     if (!stream)
         return error_null(error);
     stream->fd = fd;
     stream->name = name;
+    stream->silence_ms = silence_ms;
     return read_line(stream, error) ? NULL : STEAL(stream);
 }
 

@@ -18,8 +18,9 @@
 
 struct backup_stream;
 
-/* Reads the first line, and refuses what is not a backup. fd and `name`, which is for errors, are borrowed. */
-struct backup_stream *backup_stream_new(int fd, const char *name, memories_error **error);
+/* Reads the first line, and refuses what is not a backup. fd and `name`, which is for errors, are borrowed.
+ * silence_ms: a read that gets nothing for so long fails with MEMORIES_TIMEOUT; 0: no limit. */
+struct backup_stream *backup_stream_new(int fd, const char *name, int64_t silence_ms, memories_error **error);
 void backup_stream_free(struct backup_stream *stream);
 DEFINE_CLEANUP(cleanup_backup_stream, struct backup_stream, backup_stream_free)
 #define AUTO_BACKUP_STREAM __attribute__((cleanup(cleanup_backup_stream)))

@@ -12,6 +12,7 @@
 #include "common/base/io.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/file_lock.h"
 
 /* An object up to this length is in memory as a whole before anything is written. */
 #define CHUNK_BYTES (1u << 20)
@@ -55,15 +56,19 @@ static int open_directory(int parent, const char *name)
     return openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-static bool open_directories(struct intake *intake)
+static int open_directories(struct intake *intake, memories_error **error)
 {
-    if ((intake->lock = open_directory(AT_FDCWD, intake->directory)) < 0 ||
-        TEMP_FAILURE_RETRY(flock(intake->lock, LOCK_SH)))
-        return false;
+    intake->lock = open_directory(AT_FDCWD, intake->directory);
+    int failed = intake->lock < 0 ? fail(intake, error) : file_lock(intake->lock, LOCK_SH, intake->directory, error);
+    if (failed)
+        return failed;
+
     AUTO_FD int all_incoming = open_directory(intake->lock, "incoming");
-    return all_incoming >= 0 && (intake->objects = open_directory(intake->lock, "objects")) >= 0 &&
-           (intake->manifests = open_directory(intake->lock, "manifests")) >= 0 && mkdtemp(intake->incoming_path) &&
-           (intake->incoming = open_directory(AT_FDCWD, intake->incoming_path)) >= 0;
+    bool is_open = all_incoming >= 0 && (intake->objects = open_directory(intake->lock, "objects")) >= 0 &&
+                   (intake->manifests = open_directory(intake->lock, "manifests")) >= 0 &&
+                   mkdtemp(intake->incoming_path) &&
+                   (intake->incoming = open_directory(AT_FDCWD, intake->incoming_path)) >= 0;
+    return is_open ? 0 : fail(intake, error);
 }
 
 struct intake *intake_open(const char *state_dir, memories_error **error)
@@ -76,9 +81,7 @@ struct intake *intake_open(const char *state_dir, memories_error **error)
     intake->incoming_path = intake->directory ? text_format("%s/incoming/XXXXXX", intake->directory) : NULL;
     if (!intake->incoming_path)
         error_no_memory(error);
-    else if (!open_directories(intake))
-        fail(intake, error);
-    else
+    else if (!open_directories(intake, error))
         return intake;
     intake_close(intake);
     return NULL;

@@ -8,6 +8,7 @@
 
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/file_lock.h"
 #include "core/base/json.h"
 #include "operations/bundle/manifest.h"
 
@@ -59,11 +60,14 @@ int sweep_bundles(const char *state_dir, sweep_needed_fn *find_needed, void *use
     if (lock < 0)
         return errno == ENOENT ? 0 : error_set_errno(error, errno, "can't open the bundles in %s", state_dir);
     /* The shared lock waits for another sweep, which may have looked before the caller's change. */
-    if (TEMP_FAILURE_RETRY(flock(lock, LOCK_SH)) || flock(lock, LOCK_EX | LOCK_NB))
+    int failed = file_lock(lock, LOCK_SH, directory, error);
+    if (failed)
+        return failed;
+    if (flock(lock, LOCK_EX | LOCK_NB))
         return errno == EWOULDBLOCK ? 0 : error_set_errno(error, errno, "can't lock %s", directory);
     AUTO_JSON json_object *bundles = json_object_new_object();
-    int failed = FIRST_FAILURE(bundles ? find_needed(bundles, user_data, error) : error_no_memory(error),
-                               sweep_locked(state_dir, directory, bundles, error));
+    failed = FIRST_FAILURE(bundles ? find_needed(bundles, user_data, error) : error_no_memory(error),
+                           sweep_locked(state_dir, directory, bundles, error));
     flock(lock, LOCK_UN);
     return failed;
 }

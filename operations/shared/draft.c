@@ -8,6 +8,7 @@
 #include "common/base/fs.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/file_lock.h"
 #include "operations/shared/cache.h"
 #include "operations/shared/summary.h"
 
@@ -84,8 +85,7 @@ static int lock_drafts(const struct state *state, int *lock, memories_error **er
     if (failed)
         return failed;
     *lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    return *lock < 0 || TEMP_FAILURE_RETRY(flock(*lock, LOCK_EX)) ? error_set_errno(error, errno, "can't lock %s", path)
-                                                                  : 0;
+    return file_lock(*lock, LOCK_EX, path, error);
 }
 
 /* ---- The rows ---- */

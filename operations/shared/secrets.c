@@ -13,6 +13,7 @@
 #include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/file_lock.h"
 #include "core/base/json.h"
 #include "operations/place/place.h"
 #include "operations/shared/replica.h"
@@ -205,9 +206,10 @@ int shared_load_secrets(struct store *store, memories_error **error)
     if (directory_make(directory, 0700, error))
         return MEMORIES_FAILED;
     AUTO_FD int lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (lock < 0 || TEMP_FAILURE_RETRY(flock(lock, LOCK_EX)))
-        return error_set_errno(error, errno, "can't lock %s", directory);
-    int failed = load_locked(replica, directory, lock, rows, error);
+    int failed = file_lock(lock, LOCK_EX, directory, error);
+    if (failed)
+        return failed;
+    failed = load_locked(replica, directory, lock, rows, error);
     flock(lock, LOCK_UN); /* a child that another thread has forked would keep it */
     return failed;
 }

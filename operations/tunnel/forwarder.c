@@ -15,6 +15,7 @@
 #include "common/product/installation.h"
 #include "core/base/crypto.h"
 #include "core/base/file.h"
+#include "core/base/file_lock.h"
 #include "core/base/json.h"
 
 #define DIRECTORY "%s/forwarders"
@@ -122,8 +123,9 @@ int forwarder_ensure(const char *state_dir, const char *id, struct forwarder *fo
     if (directory_make(path, 0700, error))
         return MEMORIES_FAILED;
     AUTO_FD int directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (directory < 0 || TEMP_FAILURE_RETRY(flock(directory, LOCK_EX)))
-        return error_set_errno(error, errno, "can't lock %s", path);
+    int failed = file_lock(directory, LOCK_EX, path, error);
+    if (failed)
+        return failed;
     AUTO_FD int file = openat(directory, name, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (file < 0)
         return error_set_errno(error, errno, "can't open %s/%s", path, name);

@@ -20,7 +20,7 @@ memories_backup_file *memories_backup_file_open(memories_context *context, const
     if (path_is_url(path))
         return offsite_open(context, path, error);
     AUTO_FREE char *directory = restore_directory(context, error);
-    return directory ? backup_source_open(path, directory, error) : NULL;
+    return directory ? backup_source_open(path, directory, context->patience_ms, error) : NULL;
 }
 
 int memories_backup_file_unseal(memories_context *context, memories_backup_file *file, const char *passphrase,

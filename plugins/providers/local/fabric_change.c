@@ -6,7 +6,6 @@
 #include <linux/magic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/vfs.h>
 
 #include "common/base/cleanup.h"
@@ -71,10 +70,7 @@ int32_t fabric_begin(const struct local *local, struct fabric *fabric, struct pr
         return errno == ENOENT ? 0 : problem_set_errno(problem, errno, "can't open %s", path);
 
     fabric->lock = fd;
-    while (flock(fd, LOCK_EX))
-        if (errno != EINTR)
-            return problem_set_errno(problem, errno, "can't lock %s", path);
-    return 0;
+    return local_file_lock(fd, path, problem);
 }
 
 void fabric_end(struct fabric *fabric)

@@ -9,12 +9,15 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/entries.h"
+#include "common/base/flock.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
 
 #define TAIL_BYTES (256 << 10)
 #define LAST_LINES_BYTES 4095
+/* Many nodes may be queued for one lock. */
+#define LOCK_TIMEOUT_S 300
 
 /* Nothing that the provider reads is larger: node.json carries at most a node's bootstrap. */
 #define FILE_BYTES_MAX ((size_t)64 << 20)
@@ -120,6 +123,18 @@ int32_t local_file_write(const char *path, const char *content, size_t bytes, mo
         return MEMORIES_OK;
     return problem_set_errno(problem, number, "can't %s %s",
                              fault.step == FS_CREATING ? "create a temporary file next to" : "write", path);
+}
+
+int32_t local_file_lock(int fd, const char *path, struct problem *problem)
+{
+    if (fd >= 0 && !flock_within(fd, LOCK_EX, LOCK_TIMEOUT_S * 1000))
+        return 0;
+    if (errno != EWOULDBLOCK)
+        return problem_set_errno(problem, errno, "can't lock %s", path);
+
+    problem_set(problem, MEMORIES_BUSY, "%s has been locked by another command for %d s", path, LOCK_TIMEOUT_S);
+    problem_hint(problem, "continue or end that command, which may be suspended, and try again");
+    return MEMORIES_BUSY;
 }
 
 json_object *local_json_read(const char *path, struct problem *problem)

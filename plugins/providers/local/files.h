@@ -31,6 +31,9 @@ bool local_file_equals(const char *path, const char *content, size_t bytes);
 int32_t local_file_write(const char *path, const char *content, size_t bytes, mode_t mode, bool durable,
                          struct problem *problem);
 
+/* An exclusive flock. MEMORIES_BUSY after five minutes. fd: -1 after a failed open. */
+int32_t local_file_lock(int fd, const char *path, struct problem *problem);
+
 /* The JSON object in a file. MEMORIES_NOT_FOUND when there is none. */
 json_object *local_json_read(const char *path, struct problem *problem);
 int32_t local_json_write(const char *path, json_object *json, struct problem *problem);

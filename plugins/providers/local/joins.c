@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
@@ -290,10 +289,10 @@ static int32_t write_names(const struct joined_network *caller, const struct net
 static int lock_joins(const struct local *local, struct problem *problem)
 {
     AUTO_FD int fd = open(local->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd >= 0 && !TEMP_FAILURE_RETRY(flock(fd, LOCK_EX)))
-        return steal_fd(&fd);
+    if (fd >= 0)
+        return local_file_lock(fd, local->state, problem) ? -1 : steal_fd(&fd);
     if (errno != ENOENT)
-        problem_set_errno(problem, errno, "can't %s %s", fd < 0 ? "open" : "lock", local->state);
+        problem_set_errno(problem, errno, "can't open %s", local->state);
     return -1;
 }
 

@@ -5,6 +5,7 @@ sanitized_tests += %D%/environments.sh %D%/init.sh %D%/init_rules.sh %D%/keys.sh
 sanitized_tests += %D%/defaults.sh %D%/plugin_versions.sh %D%/slow_restore.sh %D%/slow_slots.sh %D%/waits.sh
 EXTRA_DIST += %D%/init_cases.txt
 plain_tests += %D%/blocked_peers.sh %D%/blocked_port.sh %D%/given_up.sh %D%/team.sh %D%/waiting_on.sh
+sanitized_tests += %D%/pipes_and_locks.sh
 sanitized_tests += %D%/migrate.sh
 system_tests += %D%/crash.sh %D%/migrate_application.sh %D%/migrate_crash.sh
 EXTRA_DIST += tests/end_to_end/lib/migration.sh

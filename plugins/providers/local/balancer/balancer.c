@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
-#include <sys/file.h>
 
 #include "common/base/json.h"
 #include "plugins/providers/local/balancer/configuration.h"
@@ -176,8 +175,8 @@ static int32_t balancer_open(const struct local *local, struct balancer *balance
     if (!balancer->directory)
         return problem_no_memory(problem);
     balancer->lock = open(balancer->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (balancer->lock < 0 || TEMP_FAILURE_RETRY(flock(balancer->lock, LOCK_EX)))
-        return problem_set_errno(problem, errno, "can't lock %s", balancer->directory);
+    if (local_file_lock(balancer->lock, balancer->directory, problem))
+        return problem->code;
     balancer->record = read_record(balancer->directory, problem);
     return problem->code;
 }

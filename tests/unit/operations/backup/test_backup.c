@@ -165,7 +165,7 @@ static void expect_refusal(const char *content, size_t bytes, const char *passph
     AUTO_ERROR memories_error *error = NULL;
     AUTO_FREE char *path = path_of("changed");
     ck_assert_int_eq(file_write(path, content, bytes, 0600, false, NULL), 0);
-    AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_open(path, directory, &error);
+    AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_open(path, directory, 0, &error);
     if (source)
         backup_source_unseal(source, passphrase, leave_header, NULL, &error);
     ck_assert_int_eq(memories_error_code(error), code);
@@ -184,7 +184,7 @@ START_TEST(a_sealed_file_opens_only_whole_and_with_its_passphrase)
     ck_assert_ptr_null(memmem(content, bytes, "consensus", 9));
     ck_assert_ptr_null(memmem(content, bytes, data, 9));
 
-    AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_open(path, directory, NULL);
+    AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_open(path, directory, 0, NULL);
     ck_assert_int_eq(backup_source_read(source, &(struct backup_file){ 0 }, NULL), MEMORIES_DENIED);
     ck_assert_int_eq(backup_source_unseal(source, "another", leave_header, NULL, NULL), MEMORIES_DENIED);
     ck_assert_int_eq(backup_source_unseal(source, PASSPHRASE, leave_header, NULL, NULL), 0);
@@ -272,7 +272,7 @@ START_TEST(a_backup_goes_through_a_pipe_and_leaves_nothing)
     ck_assert_int_eq(backup_target_send(&target, &cancel, NULL), 0);
     backup_target_close(&target);
     close(ends[1]);
-    memories_backup_file *source = backup_source_open(in, directory, NULL);
+    memories_backup_file *source = backup_source_open(in, directory, 0, NULL);
     close(ends[0]);
     ck_assert_ptr_nonnull(source);
     ck_assert_int_eq(read_backup(source->path, NULL), 0);

@@ -9,6 +9,7 @@
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -284,13 +285,13 @@ static void write_file(const char *path, const char *content)
     ck_assert_msg(file && fputs(content, file) >= 0 && !fclose(file), "%s", path);
 }
 
-/* Whether a process waits for the lock of a file. */
+/* Whether a process sleeps between two attempts to get a lock. Nothing before that makes it sleep on a timer. */
 static bool waits_for_lock(pid_t process)
 {
-    char wanted[64];
-    snprintf(wanted, sizeof wanted, "-> FLOCK  ADVISORY  WRITE %d ", (int)process);
-    AUTO_FREE char *locks = read_whole("/proc/locks");
-    return strstr(locks, wanted);
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%d/syscall", (int)process);
+    AUTO_FREE char *call = read_whole(path);
+    return call && atoi(call) == SYS_clock_nanosleep;
 }
 
 /* Another deployment that works on the links and names of all of them finds this one whole, or not at all. */

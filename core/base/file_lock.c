@@ -1,0 +1,18 @@
+/* file_lock.c - takes a lock that commands hold only briefly, see file_lock.h */
+#include "core/base/file_lock.h"
+
+#include "common/base/flock.h"
+#include "core/base/error.h"
+
+#define TIMEOUT_S 60
+
+int file_lock(int fd, int operation, const char *path, memories_error **error)
+{
+    if (fd >= 0 && !flock_within(fd, operation, TIMEOUT_S * 1000))
+        return 0;
+    if (errno != EWOULDBLOCK)
+        return error_set_errno(error, errno, "can't lock %s", path);
+
+    return error_with_hint(error, MEMORIES_BUSY, "continue or end that command, which may be suspended, and try again",
+                           "%s has been locked by another command for %d s", path, TIMEOUT_S);
+}
