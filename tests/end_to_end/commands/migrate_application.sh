@@ -74,6 +74,15 @@ expect 1 memories migrate shop swarm.yaml
 contains "$err" "does not have enough disk space for a temporary copy of the data; nothing was stopped"
 memories exec shop -- rm sparse
 
+echo "so is a hard link that no volume could hold"
+memories exec shop -- sh -c 'mkdir -p .kept/media && touch original && ln original .kept/media/same'
+mkdir boxed
+echo 'FROM scratch' >boxed/Dockerfile
+expect 1 memories migrate shop swarm.yaml --dry-run \
+    --set 'workload={directory: boxed, build: dockerfile, command: web, keep: [uploads], volumes: ["media:/media"]}'
+contains "$err" "is a hard link"
+memories exec shop -- rm -r original .kept/media
+
 echo "the swarm has the address, the secret and each acknowledged file"
 begin_load "$url/" --body SERIAL --written "$PWD/acknowledged" --pause 0.2 --patience 5
 expect 0 memories migrate shop swarm.yaml
