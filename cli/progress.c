@@ -19,6 +19,8 @@
 enum { FRAME_MS = 100, LINE_MS = 1000 };
 /* After this time in one phase, a wait is unusual, and its cause is shown. */
 enum { USUAL_WAIT_MS = 60000 };
+/* If a phase goes on for this time after an operation has failed, the reason no longer waits for the end. */
+enum { REASON_WAIT_MS = 5000 };
 
 #define copy_text(to, from) text_copy_uncut(to, sizeof(to), from)
 
@@ -108,33 +110,14 @@ static void reveal_cause(struct progress *progress)
         text_put_line(stderr, "", text);
 }
 
-/* ---- The thread ---- */
-
-/* On a terminal it draws the region. Otherwise it prints a line that had to wait, if no other one has come. */
-static void *thread_main(void *user_data)
-{
-    struct progress *progress = user_data;
-    LOCK_SCOPE(&progress->lock);
-    for (; !progress->stop; progress->spin++) {
-        if (progress->withheld && is_unusually_long(progress))
-            reveal_cause(progress);
-        if (progress->live)
-            region_paint(progress, interrupt_news(progress), true);
-        else if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
-            put_line(progress, progress->held, progress->held_gist, clock_monotonic_ms());
-        condition_wait(&progress->wake, &progress->lock, FRAME_MS);
-    }
-    if (progress->live)
-        region_paint(progress, interrupt_news(progress), false);
-    return NULL;
-}
-
 /* ---- Reasons of failures ---- */
 
 static bool keep_failure(struct progress *progress, const char *line, const char *text)
 {
     if (!progress->failures)
         progress->failures = json_object_new_array();
+    if (!progress->reveal_at_ms)
+        progress->reveal_at_ms = clock_monotonic_ms() + REASON_WAIT_MS;
     return !json_add(progress->failures, json_build(JSON_TEXT("line", line), JSON_TEXT("text", text)));
 }
 
@@ -154,6 +137,21 @@ static void print_failures(struct progress *progress, const memories_error *erro
         if (failure && !has_reason(error, json_get_string(failure, "text")))
             wrap_printf(stderr, "%s\n", json_get_string(failure, "line"));
     json_replace(&progress->failures, NULL);
+    progress->reveal_at_ms = 0;
+}
+
+/* The operations that have begun are finished first, which takes minutes if machines boot. */
+static void reveal_failures(struct progress *progress)
+{
+    if (!progress->live) {
+        print_failures(progress, NULL);
+        return;
+    }
+
+    json_each(progress->failures, failure)
+        region_paint(progress, json_get_string(failure, "line"), true);
+    json_replace(&progress->failures, NULL);
+    progress->reveal_at_ms = 0;
 }
 
 static bool is_in_error(const char *text, const memories_error *error)
@@ -167,6 +165,29 @@ static void print_last_wait(struct progress *progress, const memories_error *err
     AUTO_FREE char *text = STEAL(progress->withheld);
     if (text && error && !progress->json && !is_in_error(text, error))
         text_put_line(stderr, "last status: ", text);
+}
+
+/* ---- The thread ---- */
+
+/* On a terminal it draws the region. Otherwise it prints a line that had to wait, if no other one has come. */
+static void *thread_main(void *user_data)
+{
+    struct progress *progress = user_data;
+    LOCK_SCOPE(&progress->lock);
+    for (; !progress->stop; progress->spin++) {
+        if (progress->withheld && is_unusually_long(progress))
+            reveal_cause(progress);
+        if (progress->reveal_at_ms && clock_monotonic_ms() >= progress->reveal_at_ms)
+            reveal_failures(progress);
+        if (progress->live)
+            region_paint(progress, interrupt_news(progress), true);
+        else if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
+            put_line(progress, progress->held, progress->held_gist, clock_monotonic_ms());
+        condition_wait(&progress->wake, &progress->lock, FRAME_MS);
+    }
+    if (progress->live)
+        region_paint(progress, interrupt_news(progress), false);
+    return NULL;
 }
 
 /* ---- Beginning and end ---- */
@@ -323,6 +344,7 @@ static void note(struct progress *progress, const struct memories_event *event)
         return;
     if (event->kind == MEMORIES_EVENT_PHASE) {
         progress->is_building = false;
+        progress->reveal_at_ms = 0;
         progress->told_count = 0;
         copy_text(progress->doing, text_equals(event->text, progress->steps.name) ? "" : event->text);
         return;

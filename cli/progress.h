@@ -8,6 +8,7 @@
  * connections, so the cause of a wait is shown only if the wait is unusually long, or if the call fails.
  *
  * A failed operation is named at once. Its reason is printed at the end, unless the command's error has it too.
+ * If other operations keep the command waiting, the reason is printed after a few seconds.
  *
  * The region consists of whole lines, with the visible cursor below it. So the terminal stays in order whatever else is
  * printed, after Ctrl-Z, and if a signal kills the process.
@@ -52,6 +53,7 @@ struct progress {
     size_t told_count;
     /* Reasons of failed operations, kept until the work ends: [{"line", "text": without colours and counts}] */
     struct json_object *failures;
+    int64_t reveal_at_ms; /* when they are printed if the phase is still going on; 0: not before the end */
 
     /* The thread that draws, or prints the lines that had to wait. While it runs, `lock` protects everything above. */
     pthread_mutex_t lock;

@@ -11,6 +11,7 @@
  *     stubborn                 goes on for 1.5 seconds whatever happens
  *                              (both: or longer, see FAKE_HOLD)
  *     loud                     warnings, retries, log lines, a failed operation, text with control characters
+ *     over-quota               one operation fails, and the others go on until the file FAKE_BOOTED exists
  *     alone                    a standalone deployment
  *     stopped                  one whose members are switched off
  *     swarm                    a swarmed deployment with services; some of them do not run
@@ -189,6 +190,17 @@ static void loud(memories_context *context)
             .kind = MEMORIES_EVENT_FAILED, .key = "node/node2", .text = "no \033[31mroom\a", .done = 1, .total = 3 });
 }
 
+static int over_quota(memories_context *context, memories_error **error)
+{
+    phase(context, "create", "creating");
+    fake_emit(context, (struct memories_event){
+                           .kind = MEMORIES_EVENT_FAILED, .key = "node/node2", .text = "over the quota", .total = 3 });
+
+    while (access(getenv("FAKE_BOOTED"), F_OK))
+        fake_nap_ms(50);
+    return error_set(error, MEMORIES_QUOTA, "over the quota");
+}
+
 /* All operations are done, and a program keeps ending. Each state lasts long enough to get a line. */
 static void looping(memories_context *context)
 {
@@ -265,6 +277,8 @@ int fake_play(memories_context *context, const char *scenario, memories_error **
         return several(error);
     if (!strcmp(scenario, "slow") || !strcmp(scenario, "stubborn"))
         return fake_work(context, !strcmp(scenario, "slow"), error);
+    if (!strcmp(scenario, "over-quota"))
+        return over_quota(context, error);
     if (!strcmp(scenario, "loud"))
         loud(context);
     if (!strcmp(scenario, "looping"))

@@ -342,6 +342,14 @@ expect 0 "$m" deploy looping
 [ "$(printf '%s\n' "$err" | grep -c 'web has ended')" -le 1 ] || fail "a state is told twice: $err"
 contains "$err" "web has "
 
+# The reason of a failure does not wait for slow operations.
+FAKE_BOOTED=$test_dir/booted "$m" deploy over-quota 2>"$test_dir/early" &
+end_operations() { touch "$test_dir/booted"; }
+at_exit end_operations
+wait_until 20 grep -q "failed: node/node2: over the quota" "$test_dir/early"
+end_operations
+wait $! || :
+
 # --json: one document on standard output, only lines of JSON on standard error.
 type python3 >/dev/null 2>&1 || skip "the rest: python3 is not here to read JSON"
 json() { python3 -c 'import json, sys; json.load(open(sys.argv[1]))' "$test_dir/out" || fail "not one JSON document: $out"; }
