@@ -11,6 +11,7 @@
 
 /* Those that only tell. */
 void plugins_run(struct visit *visit);
+void plugins_run_standing_by(struct visit *visit); /* the only one while another agent manages the deployment */
 void disk_run(struct visit *visit);
 void space_run(struct visit *visit);
 void data_run(struct visit *visit);

@@ -220,11 +220,14 @@ static bool stands_by(enum lane lane, const struct visit *visit, struct lane_mem
     return is_other;
 }
 
-/* For the page, and so that the nodes let this machine in before it is needed. Returns the pause. */
+/* For the page, and so that this machine has access to the nodes, and the plugins, before it is needed. Returns the
+ * pause. */
 static int64_t look_on(enum lane lane, struct visit *visit, struct lane_memory *memory)
 {
-    if (lane == LANE_HEALTH)
+    if (lane == LANE_HEALTH) {
         read_status(visit, memory);
+        plugins_run_standing_by(visit);
+    }
     return COSTLY_PAUSE_MS;
 }
 

@@ -2,7 +2,7 @@
 
 # The schedule
 sanitized_tests += %D%/schedule.sh
-sanitized_tests += %D%/missing_plugin.sh
+sanitized_tests += %D%/missing_plugin.sh %D%/standby_plugin.sh
 
 # Keys, the command and its unit
 sanitized_tests += %D%/keys.sh
