@@ -19,6 +19,7 @@
 #include "operations/data/data_check.h"
 #include "operations/data/inventory_report.h"
 #include "operations/record/defaults.h"
+#include "operations/record/software.h"
 #include "operations/session/events.h"
 #include "operations/session/verdict.h"
 #include "operations/shared/shared.h"
@@ -29,7 +30,8 @@ int backup_output_put_header(struct session *session, json_object *header, memor
     if (json_fill(header, JSON_TEXT("deployment_id", session->id), JSON_TEXT("name", record_name(session->record)),
                   JSON_TEXT("topology", session->topology->name), JSON_TEXT("provider", session->provider->name),
                   JSON_TEXT(DEFAULTS_KEY, defaults_text(defaults_of_record(session->record))),
-                  JSON_OPTIONAL_TEXT("health_host", host)))
+                  JSON_OPTIONAL_TEXT("health_host", host)) ||
+        software_put_plugin_versions(header, "plugin_versions", session->record))
         return error_no_memory(error);
     return backup_secrets_put(session, header, error);
 }

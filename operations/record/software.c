@@ -59,6 +59,15 @@ const char *software_release(json_object *record)
     return json_get_string(pending_get(record, PENDING_SOFTWARE), "memories");
 }
 
+int software_put_plugin_versions(json_object *document, const char *key, json_object *record)
+{
+    const char *topology = json_get_string(software_plugin(record, MEMORIES_PLUGIN_TOPOLOGY), "version");
+    const char *provider = json_get_string(software_plugin(record, MEMORIES_PLUGIN_PROVIDER), "version");
+    if (!topology || !provider)
+        return 0;
+    return json_fill(document, JSON_OBJECT(key, JSON_TEXT("topology", topology), JSON_TEXT("provider", provider)));
+}
+
 bool software_has_plugin(json_object *record, const struct plugin *plugin)
 {
     json_object *recorded = software_plugin(record, plugin->kind);

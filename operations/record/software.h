@@ -19,6 +19,9 @@ int software_put(json_object *changes, json_object *record, const struct plugin 
 json_object *software_plugin(json_object *record, uint32_t kind);
 /* The recorded version of memories; NULL if it is unknown. Borrowed. */
 const char *software_release(json_object *record);
+/* Sets {"topology": VERSION, "provider": VERSION} of the recorded plugins as `key`, if they are known. 0 or non-zero.
+ */
+int software_put_plugin_versions(json_object *document, const char *key, json_object *record);
 /* Whether the plugin has the recorded version and digest. */
 bool software_has_plugin(json_object *record, const struct plugin *plugin);
 /* Whether this memories and these plugins are known to have designed the deployment. */

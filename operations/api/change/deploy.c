@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/loader/name.h"
 #include "core/store/resource.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
@@ -20,6 +21,7 @@
 #include "operations/backup/surroundings.h"
 #include "operations/blueprint/rebuild.h"
 #include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/change/releases.h"
 #include "operations/change/set_values.h"
 #include "operations/config/config.h"
@@ -168,6 +170,33 @@ static int inherit_pins(const memories_config *config, struct blueprint *bluepri
     return blueprint->pins ? 0 : error_no_memory(error);
 }
 
+static int warn_of_version(json_object *header, const struct plugin *plugin, json_object *notes)
+{
+    const char *kind = plugin_kind_name(plugin->kind);
+    const char *original = json_get_string(json_get(header, "plugin_versions"), kind);
+    if (!original || !json_says(header, kind, plugin->name) || text_equals(original, plugin->version))
+        return 0;
+
+    AUTO_FREE char *text =
+        text_format("the backup's deployment was set up by %s %s %s, but version %s is installed, so node counts and "
+                    "other settings that the configuration omits may differ",
+                    kind, plugin->name, original, plugin->version);
+    return notes_warn(notes, NULL, text);
+}
+
+/* A backup contains no design, so the installed plugins make a new one. */
+static int warn_of_versions(const memories_config *config, const struct plugin *topology, const struct plugin *provider,
+                            json_object *notes, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = backup_source_read(config->backup_file, &file, error);
+    if (failed)
+        return failed;
+
+    failed = warn_of_version(file.header, topology, notes) || warn_of_version(file.header, provider, notes);
+    return failed ? error_no_memory(error) : 0;
+}
+
 /* The caller's configuration as a new deployment gets it: with the values that it refers to, and its backup open. */
 static memories_config *complete(memories_context *context, const memories_config *given, memories_error **error)
 {
@@ -229,7 +258,8 @@ static int plan_new(memories_context *context, const char *id, const struct plug
                       inherit_pins(config, blueprint, error));
 
     if (!failed && config->backup)
-        failed = backup_secrets_adopt(context, id, config, blueprint->secrets, error);
+        failed = FIRST_FAILURE(backup_secrets_adopt(context, id, config, blueprint->secrets, error),
+                               warn_of_versions(config, topology, provider, blueprint->notes, error));
     return failed;
 }
 
