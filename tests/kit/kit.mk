@@ -17,6 +17,7 @@ plain_tests += tests/kit/firewall.sh
 plain_tests += tests/kit/jansson.sh
 plain_tests += tests/kit/library.sh
 plain_tests += tests/kit/live.sh
+plain_tests += tests/kit/template_port.sh
 plain_tests += tests/kit/live_mistakes.sh
 plain_tests += tests/kit/live_python.sh
 system_tests += tests/kit/live_own.sh

@@ -91,6 +91,7 @@ struct member {
 struct cluster {
     struct member members[NODES_MAX];
     size_t count;
+    int port;
     const struct member *best; /* the one with the most notes; NULL if none is seen to have a copy */
 };
 
@@ -106,8 +107,16 @@ static void take_answer(struct memories_call *call, struct member *member,
     member->copy.revision = (int64_t)memories_kit_json_count(notes);
 }
 
+/* The nodes keep the port that another version of this plugin has given them, until their next update. */
+static int port_of(json_object *request)
+{
+    json_object *nodes = memories_kit_json_get(memories_kit_json_get(request, "spec"), "nodes");
+    json_object *bootstrap = memories_kit_json_get(memories_kit_json_at(nodes, 0), "bootstrap");
+    return json_object_get_int(memories_kit_json_at(memories_kit_json_get(bootstrap, "ports"), 0));
+}
+
 /* Asks all running ones at once. No answer is a problem of that member: the slot does not fail. */
-static int32_t ask(struct memories_call *call, struct member *members, size_t count, const char *body)
+static int32_t ask(struct memories_call *call, struct member *members, size_t count, int port, const char *body)
 {
     struct memories_http_request requests[NODES_MAX];
     const struct memories_http_response *responses[NODES_MAX];
@@ -121,8 +130,8 @@ static int32_t ask(struct memories_call *call, struct member *members, size_t co
             continue;
         const char *address =
             memories_kit_json_get_string(memories_kit_json_get(members[i].node, "outputs"), "address");
-        const char *url = memories_kit_plugin_format(call, "https://%s:%d/", members[i].name, PORT);
-        requests[sent] = memories_kit_http_node_request(url, memories_kit_http_authority(call, address, PORT), body);
+        const char *url = memories_kit_plugin_format(call, "https://%s:%d/", members[i].name, port);
+        requests[sent] = memories_kit_http_node_request(url, memories_kit_http_authority(call, address, port), body);
         requests[sent++].headers = headers;
     }
     int32_t code = sent ? memories_kit_http_send_all(call, requests, sent, responses) : MEMORIES_OK;
@@ -137,13 +146,14 @@ static int32_t look(struct memories_call *call, json_object *request, struct clu
 {
     json_object *nodes = memories_kit_json_get(request, "nodes");
     memset(cluster, 0, sizeof *cluster);
+    cluster->port = port_of(request);
     for (; cluster->count < memories_kit_json_count(nodes) && cluster->count < NODES_MAX; cluster->count++) {
         struct member *member = &cluster->members[cluster->count];
         member->node = memories_kit_json_at(nodes, cluster->count);
         member->name = memories_kit_json_get_string(member->node, "name");
         member->problem = memories_kit_answer_node_problem(member->node);
     }
-    int32_t code = request ? ask(call, cluster->members, cluster->count, NULL) : MEMORIES_INTERNAL;
+    int32_t code = request ? ask(call, cluster->members, cluster->count, cluster->port, NULL) : MEMORIES_INTERNAL;
     /* Below the recorded revision, the best copy that answers may only lag behind a silent one. */
     json_object *recorded = memories_kit_json_get(memories_kit_json_get(request, "data"), "notes");
     int64_t least = 0;
@@ -187,7 +197,7 @@ static int32_t converge(struct memories_call *call, const char *text)
     if (cluster.best || !may_begin)
         return memories_kit_plugin_result(call, memories_kit_answer_done(NULL));
     long long now_ms = memories_kit_plugin_host->now_ms(call);
-    code = ask(call, cluster.members, 1,
+    code = ask(call, cluster.members, 1, cluster.port,
                memories_kit_plugin_format(call, "{\"lineage\": \"%lld\", \"notes\": []}", now_ms));
     return code ? code : wait_for(call, "the notes", "the notes are being initialized");
 }
@@ -199,7 +209,8 @@ static int32_t status(struct memories_call *call, const char *text)
     struct cluster cluster;
     int32_t code = look(call, request, &cluster);
     json_object *variables = memories_kit_json_set_new_object(answer, "environment");
-    int failed = memories_kit_json_set_string(variables, "NOTES_URL", "https://%{node1}:" PORT_TEXT "/");
+    const char *url = memories_kit_plugin_format(call, "https://%%{node1}:%d/", cluster.port);
+    int failed = memories_kit_json_set_string(variables, "NOTES_URL", url);
     failed |= memories_kit_json_set_string(variables, "NOTES_CA", "secret:ca/certificate");
     failed |= memories_kit_json_set_string(variables, "NOTES_TOKEN", TOKEN);
     for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++) {
