@@ -39,6 +39,40 @@ static int settle_losses(struct redesign *redesign, bool is_allowed, memories_er
                                                  : redesign_with_members(redesign, error);
 }
 
+/* A successor may get another address. A provider without the slot `update` could give that address to the other nodes
+ * only by replacing them too, which the engine refuses after the first node has been released. */
+static int check_remaining(struct redesign *redesign, memories_error **error)
+{
+    struct session *session = redesign->session;
+    const struct blueprint *blueprint = &redesign->blueprint;
+    if (session->provider->ops.provider.update || !record_has_worked(session->record))
+        return 0;
+
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    AUTO_JSON json_object *losses =
+        recorded ? replacement_losses_of(session, blueprint->spec, blueprint->resources, recorded, error) : NULL;
+    if (!losses)
+        return MEMORIES_FAILED;
+
+    AUTO_JSON json_object *others = json_object_new_array();
+    json_each(losses, loss) {
+        const char *node = json_get_string(loss, "node");
+        bool is_asked = json_has_string(redesign->update.replaced, node);
+        if (!is_asked && !json_get_bool(loss, "gone", false) && json_add_string(others, node))
+            return error_no_memory(error);
+    }
+    if (!json_count(others))
+        return 0;
+
+    AUTO_FREE char *names = json_join(others, NULL, ", ", 3);
+    error_set(error, MEMORIES_UNSUPPORTED, "replacing a node of %s would also replace %s, and delete the data there",
+              session->id, names ? names : "other nodes");
+    error_cause(error, "their setup has to change, and provider %s can't change existing nodes",
+                session->provider->name);
+    error_hint(error, "ask the provider's author to implement the slot `update`, or deploy again from a backup");
+    return MEMORIES_UNSUPPORTED;
+}
+
 /* Whether the cluster can be changed so, unless it begins again. */
 static int check_change(struct redesign *redesign, bool is_allowed, memories_error **error)
 {
@@ -147,8 +181,8 @@ int redesign_check_safety(struct redesign *redesign, const struct update *asked,
     bool is_allowed = session->options.may_lose_data;
 
     int failed = check_disks(redesign, error);
-    if (!failed && !asked->replaced)
-        failed = settle_losses(redesign, is_allowed, error);
+    if (!failed)
+        failed = asked->replaced ? check_remaining(redesign, error) : settle_losses(redesign, is_allowed, error);
     if (!failed && record_has_worked(session->record))
         failed = successors_check_left(session, redesign->blueprint.spec, redesign->update.replaced,
                                        is_allowed || asked->reason == FOR_ROLL_BACK, error);
