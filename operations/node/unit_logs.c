@@ -31,6 +31,16 @@ bool unit_logs_are_readable(struct session *session)
     return units_are_used(session) && !exec_check(session, NULL);
 }
 
+void unit_logs_explain(struct session *session, memories_error **problem)
+{
+    memories_error *obstacle = NULL;
+    if (session->provider->ops.provider.logs || !units_are_used(session) || !exec_check(session, &obstacle))
+        return;
+
+    memories_error_free(*problem);
+    *problem = obstacle;
+}
+
 bool unit_logs_may_have_times(struct session *session)
 {
     json_each(record_nodes(session->record), node)

@@ -14,6 +14,9 @@
 /* Whether the logs of this deployment's nodes can be read in this way. */
 bool unit_logs_are_readable(struct session *session);
 
+/* If the provider has no other way to the logs, replaces its `problem` with the reason why nobody can log in. */
+void unit_logs_explain(struct session *session, memories_error **problem);
+
 /* Whether their lines may have times too. */
 bool unit_logs_may_have_times(struct session *session);
 

@@ -12,6 +12,7 @@
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/pki/login_key.h"
+#include "operations/session/secrets.h"
 #include "operations/tunnel/tunnels.h"
 
 /* For so long after its creation a machine counts as new. */
@@ -49,7 +50,7 @@ bool login_has_own_key(const struct session *session)
     return login_is_planned(record_spec(session->record)) && !login_key_is_lost(session->secrets);
 }
 
-static int require_key(const struct session *session, memories_error **error)
+static int require_key(struct session *session, memories_error **error)
 {
     json_object *config = record_config(session->record);
     if (!json_get(session->provider->description, LOGIN_KEY) || login_has_own_key(session) ||
@@ -65,6 +66,14 @@ static int require_key(const struct session *session, memories_error **error)
         error_set(error, MEMORIES_UNSUPPORTED,
                   "can't log in to the nodes: the deployment has no login key, and the configuration has no %s",
                   users_key);
+
+    if (session_refuse_lost_secrets(session, NULL)) {
+        error_hint(error,
+                   "the certificates are lost too, so first give all nodes new keys, with downtime: memories rotate %s "
+                   "--ca",
+                   session->id);
+        return MEMORIES_UNSUPPORTED;
+    }
 
     bool is_default = login_is_planned(spec) || rule_applies(spec, RULE_LOGIN_KEY);
     error_hint(error, "`memories update %s%s` gives the nodes a login key, with a restart that keeps their data%s",

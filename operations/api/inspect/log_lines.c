@@ -228,6 +228,9 @@ static int read_provider(struct reader *reader, bool has_services, memories_erro
     struct session *session = reader->session;
     AUTO_ERROR memories_error *problem = NULL;
     int failed = logs_of_nodes(session, &session->environment, &reader->wanted, &problem);
+    if (failed == MEMORIES_UNSUPPORTED && !reader->wanted.console)
+        unit_logs_explain(session, &problem);
+
     bool needs_files = failed == MEMORIES_UNSUPPORTED && !has_services && !reader->wanted.console;
     if (needs_files && unit_logs_may_have_times(session))
         return unit_logs_read(session, &reader->wanted, error);

@@ -114,6 +114,8 @@ static int read_nodes(struct session *session, const struct log_request *wanted,
     AUTO_ERROR memories_error *problem = NULL;
     int failed = logs_of_nodes(session, &session->environment, wanted, &problem);
     *has_none = failed == MEMORIES_UNSUPPORTED;
+    if (*has_none)
+        unit_logs_explain(session, &problem);
     if (*has_none && unit_logs_are_readable(session)) {
         memories_error_free(STEAL(problem));
         failed = unit_logs_read(session, wanted, &problem);
