@@ -50,6 +50,7 @@
 #define RULE_GPU_DRIVER "gpu_driver"
 #define RULE_CONTAINERS "containers"
 #define RULE_PLAIN_BUILD_VARIABLES "plain_build_variables"
+#define RULE_SERVER_NEEDS_HAPROXY "server_needs_haproxy"
 
 /* A document without decisions has the defaults 1.1. Use the first function for a rule of 1.1, and the second for a
  * later rule. */

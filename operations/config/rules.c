@@ -269,6 +269,13 @@ const struct rule default_rules[] = {
         .without = "a build gets only the public variables of `environment`, such as `VITE_URL`",
         .with = "a build gets all variables of `environment` that are not secrets",
     },
+    {
+        .name = RULE_SERVER_NEEDS_HAPROXY,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_NEW_LOCAL_SERVER,
+        .without = "on `local` without HAProxy, a new deployment with `server` starts, but stores no notes",
+        .with = "on `local` without HAProxy, a new deployment with `server` is refused",
+    },
 };
 const size_t default_rule_count = ARRAY_COUNT(default_rules);
 

@@ -72,6 +72,9 @@ static bool is_in_scope(const struct session *session, const struct blueprint *b
         return workload && json_get(blueprint->config, "backup") && json_get_bool(provider, "local_data", false);
     case SCOPE_SERVER:
         return json_get(blueprint->spec, "own_program");
+    case SCOPE_NEW_LOCAL_SERVER:
+        return json_get(blueprint->config, "server") && json_get_bool(provider, "local_data", false) &&
+               !session->record;
     }
     return false;
 }

@@ -63,7 +63,7 @@ static const struct program {
     { "podman", "podman", "a workload with an image or a Dockerfile" },
     { "pgbackrest", "pgbackrest", "backup.archive" },
     { "restic", "restic", "backup.archive" },
-    { "haproxy", "haproxy", "network.load_balancer" },
+    { "haproxy", "haproxy", "the Memories Server or network.load_balancer" },
     { "lego", "lego", "network.domain" },
     { "memories-gateway", "memories-gateway", "a domain, a load balancer or a service named web" },
     { "memories-server", "memories-server", "the Memories Server" },

@@ -365,6 +365,30 @@ static int32_t check_programs(struct preparation *preparation)
     return preparation->problem.code;
 }
 
+/* A swarm's server is not among the packages: it runs in a container, whose image can have its own HAProxy. */
+static bool asks_for_server(const struct preparation *preparation)
+{
+    json_object *bootstrap = json_get(json_at(json_get(preparation->spec, "nodes"), 0), "bootstrap");
+    return json_get(preparation->local->config, "server") &&
+           json_find(json_get(bootstrap, "packages"), "name", "memories-server");
+}
+
+/* Without HAProxy the server starts, but stores no notes. An existing deployment only warns, and stays manageable. */
+static int32_t check_server_gateway(struct preparation *preparation)
+{
+    bool is_new = !preparation->earlier;
+    if (!is_new || !later_rule_applies(preparation->spec, RULE_SERVER_NEEDS_HAPROXY) || !asks_for_server(preparation))
+        return 0;
+
+    int32_t code = balancer_check_program(&preparation->problem);
+    if (code != MEMORIES_UNSUPPORTED)
+        return code;
+
+    problem_where(&preparation->problem, "config.server");
+    return problem_cause(&preparation->problem, "the Memories Server can't store notes without HAProxy, so "
+                                                "`defaults: \"1.2\"` requires HAProxy for a new deployment");
+}
+
 /* A machine installs its packages itself. It can only install those that are in its root file system. */
 static int32_t check_machine_packages(struct preparation *preparation)
 {
@@ -448,7 +472,9 @@ static int32_t make_choices(struct preparation *preparation)
 {
     bool is_machine = local_is_machine(wanted_isolation(preparation));
     if (check_nodes(preparation, is_machine) || check_supervisor(preparation) ||
-        (!is_machine && check_programs(preparation)) || choose_isolation(preparation) ||
+        (!is_machine && (check_programs(preparation) || check_server_gateway(preparation))))
+        return preparation->problem.code;
+    if (choose_isolation(preparation) ||
         (is_machine ? check_machine_packages(preparation) : choose_accounts(preparation)))
         return preparation->problem.code;
     if (balancer_check_sites(preparation) || addresses_choose(preparation) || balancer_choose(preparation) ||
