@@ -109,7 +109,7 @@ MEMORIES_API int memories_remark(memories_context *context, const char *id, cons
 #define MEMORIES_REMARK_RESTORE_TEST "restore_test"
 
 /* Like memories_remark, and adds "kind" and "subject" to the detail, so that programs need not parse the text. Either
- * may be NULL. The kind has the length limit of a program, the subject that of a remark. Added after memories 1.1. */
+ * may be NULL. The kind has the length limit of a program, the subject that of a remark. Since 1.5. */
 MEMORIES_API int memories_remark_about(memories_context *context, const char *id, const char *program, const char *kind,
                                        const char *subject, const char *text, memories_error **error);
 

@@ -66,7 +66,7 @@ typedef struct memories_services memories_services;
 
 /* ---- Version ----------------------------------------------------------------------------------------------------- */
 
-/* The version of the library, such as "1.1.0". It may differ from the header's MEMORIES_VERSION. */
+/* The version of the library, such as "1.2.0". It may differ from the header's MEMORIES_VERSION. */
 MEMORIES_API const char *memories_version(void);
 
 /* The same as a number, see MEMORIES_VERSION_NUMBER of memories/version.h. Since 1.2. */
@@ -272,9 +272,9 @@ MEMORIES_API int memories_config_set_secret_bytes(memories_config *config, const
  * value, exactly. A later file overrides an earlier one, and memories_config_set_secret overrides both. The call that
  * uses the configuration names the entries that nothing refers to in a warning, and does not store them. It fails with
  * MEMORIES_INVALID if no entry is used, or if a used value is empty or ambiguous. The file is never shipped to nodes.
- * After a failure the configuration is unchanged. Errors name the line, never a value. Since 1.2. */
+ * After a failure the configuration is unchanged. Errors name the line, never a value. Since 1.5. */
 MEMORIES_API int memories_config_load_secrets(memories_config *config, const char *path, memories_error **error);
-/* The same for the content of such a file. name: what errors call it. Since 1.2. */
+/* The same for the content of such a file. name: what errors call it. Since 1.5. */
 MEMORIES_API int memories_config_parse_secrets(memories_config *config, const void *bytes, size_t count,
                                                const char *name, memories_error **error);
 /* NULL if unknown. If MEMORIES_PROVIDER is set in the environment, memories_deploy uses that provider instead (since
@@ -575,24 +575,24 @@ MEMORIES_API char *memories_defragment(memories_context *context, const char *id
  * message: plain text for the built-in page, or NULL. page_file: an HTML file of at most 64 KiB in place of that page,
  * or NULL. Succeeds only when every gateway has confirmed that it serves the page. Returns {"deployment_id", "state":
  * "on", "since", "message", "changed"}, which the caller frees with memories_free. MEMORIES_UNSUPPORTED: no gateway
- * passes HTTP to an application, or a gateway is too old. Since 1.2. */
+ * passes HTTP to an application, or a gateway is too old. Since 1.5. */
 MEMORIES_API char *memories_maintenance_on(memories_context *context, const char *id, const char *message,
                                            const char *page_file, memories_error **error);
-/* Lets requests reach the application again. Returns the same JSON, with "state": "off". Since 1.2. */
+/* Lets requests reach the application again. Returns the same JSON, with "state": "off". Since 1.5. */
 MEMORIES_API char *memories_maintenance_off(memories_context *context, const char *id, memories_error **error);
 
-/* migrate: only tell what would be done. Since 1.2. */
+/* migrate: only tell what would be done. Since 1.5. */
 #define MEMORIES_MIGRATE_DRY_RUN 1u
 
 /* Hands a standalone over to a new deployment of another topology, which gets its name, data, secrets, tokens,
  * certificate authority, database role and users. The old one stays, stopped, under another name. Writes pause
  * meanwhile. A failure is rolled back unless the new one may have taken writes; memories_resume finishes interrupted
  * work. flags: MEMORIES_MIGRATE_DRY_RUN; MEMORIES_ALLOW_DATA_LOSS continues although some data are left behind.
- * Returns the document of memories-migrate(1), which the caller frees with memories_free. Since 1.2. */
+ * Returns the document of memories-migrate(1), which the caller frees with memories_free. Since 1.5. */
 MEMORIES_API char *memories_migrate(memories_context *context, const char *id, const memories_config *config,
                                     uint32_t flags, memories_error **error);
 /* Goes back to the old deployment, and returns it. id: either of the two. The new one is stopped, and keeps what was
- * written since; if it stores data, that needs MEMORIES_ALLOW_DATA_LOSS. Since 1.2. */
+ * written since; if it stores data, that needs MEMORIES_ALLOW_DATA_LOSS. Since 1.5. */
 MEMORIES_API memories_deployment *memories_migrate_undo(memories_context *context, const char *id, uint32_t flags,
                                                         memories_error **error);
 

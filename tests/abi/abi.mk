@@ -24,4 +24,9 @@ EXTRA_DIST += tests/abi/layout.c tests/abi/symbols.list \
 	tests/abi/1.4/memories/environments.h tests/abi/1.4/memories/init.h tests/abi/1.4/memories/logs.h \
 	tests/abi/1.4/memories/memories.h tests/abi/1.4/memories/plugin.h tests/abi/1.4/memories/run.h \
 	tests/abi/1.4/memories/state.h tests/abi/1.4/memories/version.h \
-	tests/abi/1.4/program.c tests/abi/1.4/provider-frozen.c tests/abi/1.4/topology-frozen.c
+	tests/abi/1.4/program.c tests/abi/1.4/provider-frozen.c tests/abi/1.4/topology-frozen.c \
+	tests/abi/1.5/memories/actions.h tests/abi/1.5/memories/backups.h tests/abi/1.5/memories/care.h \
+	tests/abi/1.5/memories/environments.h tests/abi/1.5/memories/init.h tests/abi/1.5/memories/logs.h \
+	tests/abi/1.5/memories/memories.h tests/abi/1.5/memories/plugin.h tests/abi/1.5/memories/run.h \
+	tests/abi/1.5/memories/state.h tests/abi/1.5/memories/version.h \
+	tests/abi/1.5/program.c tests/abi/1.5/provider-frozen.c tests/abi/1.5/topology-frozen.c

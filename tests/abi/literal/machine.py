@@ -177,7 +177,7 @@ def give_data() -> None:
 
 def as_account(service: dict[str, Any]) -> list[str]:
     account = account_of(service)
-    if account == "root":
+    if account == "root" or member(service, "starts_as_root", 4):
         return []
     has_low_ports = member(service, "low_ports", 3)
     if has_low_ports is None:
@@ -238,7 +238,8 @@ class Service(threading.Thread):
             delay_ms = settings.get("restart_delay_ms", 100)
 
     def stop(self) -> None:
-        send = os.kill if member(self.settings, "manages_children", 2) else os.killpg
+        stops_children = member(self.settings, "manages_children", 2) or member(self.settings, "is_container", 5)
+        send = os.kill if stops_children else os.killpg
         with self.lock, suppress(ProcessLookupError):
             self.ends.set()
             if self.process:

@@ -95,6 +95,9 @@ static int32_t describe(struct memories_call *call)
 #if MEMORIES_ABI_MINOR >= 2
                               "\"local_data\": true, "
 #endif
+#if MEMORIES_ABI_MINOR >= 5
+                              "\"enforces_firewall\": false, " /* its machines go only by the bootstrap's ports */
+#endif
                               "\"schema\": {\"properties\": {}}, \"resource_types\": {\"" TYPE "\": "
                               "{\"title\": \"machine\", \"is_node\": true, \"power\": true, \"timeout_s\": 300}}}");
 }
