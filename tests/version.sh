@@ -23,9 +23,10 @@ done
 equal "$(memories version --json | sed -n 's/.*"commit": *"\([^"]*\)".*/\1/p')" "$commit"
 for program in "$MEMORIES_IMAGE_DIR/memories-server" "$MEMORIES_IMAGE_DIR/memories-gateway" "$MEMORIES_WORKER_PROGRAM"; do
     [ -z "$commit" ] || expect 1 grep -F "$commit" "$program"
+    expect 1 grep -F "memories-worker-$number" "$program" # of architecture.c, which they must not link
 done
 equal "$(grep -rlE --include='*.[ch]' '\b(MEMORIES_VERSION(_NUMBER)?|PACKAGE_(VERSION|STRING)|memories_version)\b' common node server |
-    grep -vE '^server/(bridge|transfer)/')" common/product/shipped_version.h
+    grep -vE '^server/(bridge|transfer)/|^common/product/architecture.c$')" common/product/shipped_version.h
 
 echo "the commit of a checkout"
 commit_of() { sh "$srcdir/scripts/commit.sh" "$1" 2>&1; }
