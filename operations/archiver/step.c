@@ -85,8 +85,8 @@ static json_object *bundle_words(void)
     if (!words || !programs)
         return STEAL(words);
 
-    const char *path = getenv("PATH");
-    AUTO_FREE char *ca_file = getenv("SSL_CERT_FILE") ? NULL : bundle_ca_file(BUNDLE_OPENSSL_CA_FILE);
+    const char *path = secure_getenv("PATH");
+    AUTO_FREE char *ca_file = secure_getenv("SSL_CERT_FILE") ? NULL : bundle_ca_file(BUNDLE_OPENSSL_CA_FILE);
     bool failed = json_add_string(words, "env") ||
                   json_add_format(words, "PATH=%s:%s", path && *path ? path : _PATH_DEFPATH, programs) ||
                   (ca_file && json_add_format(words, "SSL_CERT_FILE=%s", ca_file));
