@@ -33,7 +33,7 @@ jobs:
         run: |
           for tarball in release/memories-*-linux-*.tar.xz; do
             scripts/portable/image.sh "$tarball" --pull --tag memories:built
-            docker run --rm memories:built plugins
+            docker run --rm memories:built plugins | grep -E "^provider +ssh .* ok "
           done
       - uses: actions/upload-artifact@v4
         with:

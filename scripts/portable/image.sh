@@ -18,6 +18,7 @@ memories-*-linux-arm64) platform=linux/arm64 ;;
 esac
 version=${name%-linux-*}
 version=${version#memories-}
+image=docker.io/library/memories:$version # Podman would prefix localhost/, and Docker would not find that name
 saved=memories-image-$version-${name##*-}.tar.gz
 
 work=$(mktemp -d)
@@ -26,8 +27,8 @@ xz --decompress --stdout "$1" >"$work/memories.tar"
 cp "$here/Containerfile" "$here/entrypoint.sh" "$work"
 shift
 
-"$engine" build --platform "$platform" --file "$work/Containerfile" --tag "memories:$version" "$@" "$work"
-"$engine" save --output "$work/image.tar" "memories:$version"
+"$engine" build --platform "$platform" --file "$work/Containerfile" --tag "$image" "$@" "$work"
+"$engine" save --output "$work/image.tar" "$image"
 gzip --no-name <"$work/image.tar" >"$work/$saved"
 mv "$work/$saved" "$directory"
 
