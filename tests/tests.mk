@@ -14,7 +14,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/assertions.sh tests/failed_tests.sh tests/floors.sh tests/lists.sh tests/owners.sh tests/pool.sh tests/style.sh tests/tiers.sh
 plain_tests += tests/lint.sh tests/manual.sh tests/packages.sh tests/relocation.sh tests/security.sh tests/tarball.sh tests/version.sh
-plain_tests += tests/portable/bare.sh tests/release_check.sh tests/skips.sh
+plain_tests += tests/portable/bare.sh tests/portable/image.sh tests/release_check.sh tests/skips.sh
 EXTRA_DIST += tests/portable/installation.sh tests/portable/https.py
 system_tests =
 
