@@ -14,7 +14,8 @@ make_earlier_release() {
     cp "$cloud_program" "$test_dir/earlier/memories"
     for plugin; do find "$builddir/plugins" -path "*/.libs/$plugin.so" -exec cp {} "$test_dir/earlier" \; ; done
     python3 -c 'import pathlib, re, sys
-number = re.compile(re.escape(sys.argv[1].encode()) + rb"(?<![0-9.].{%d})(?![0-9.])" % len(sys.argv[1]), re.DOTALL)
+# Not behind an underscore: ZLIB_1.2.0 is the version of a symbol.
+number = re.compile(re.escape(sys.argv[1].encode()) + rb"(?<![0-9._].{%d})(?![0-9.])" % len(sys.argv[1]), re.DOTALL)
 for file in pathlib.Path(sys.argv[3]).iterdir():
     file.write_bytes(number.sub(sys.argv[2].encode(), file.read_bytes()))' "$release" "$earlier_release" "$test_dir/earlier"
     contains "$(earlier --version)" "libmemories-core $earlier_release"
