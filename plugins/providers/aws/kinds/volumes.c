@@ -163,7 +163,7 @@ static void volume_note_creation(const struct objects *objects, const struct obj
         aws_note_start(aws_of(objects), objects->call, object->operation->token);
 }
 
-/* One look may show a new volume, and the next one not. No sighting is noted under its id. */
+/* One read may show a new volume, and the next one not. No observation is noted under its id. */
 static bool has_vanished(const struct objects *objects, const struct object *object, const struct observed *observed)
 {
     if (observed->state != MEMORIES_STATE_ABSENT)
