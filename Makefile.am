@@ -73,7 +73,7 @@ nodist_pkginclude_HEADERS = include/memories/version.h
 installed_plugins = $(notdir $(plugin_LTLIBRARIES))
 install-exec-hook:
 	rm -f '$(DESTDIR)$(libdir)/libmemories-core.la'
-	ln -sf $(library_file) '$(DESTDIR)$(libdir)/$(library_file_of_1_0)'
+	for file in $(former_library_files); do ln -sf $(library_file) '$(DESTDIR)$(libdir)'/$$file || exit 1; done
 install-data-hook:
 	for file in $(installed_plugins); do rm -f '$(DESTDIR)$(plugindir)'/$$file; done
 
@@ -81,7 +81,7 @@ install-data-hook:
 own_directories = '$(pkgincludedir)' '$(pkglibexecdir)' '$(pkglibdir)' '$(pkgdatadir)' '$(docdir)' '$(pythonpackagesdir)/memories'
 uninstall-hook:
 	for file in $(installed_plugins:.la=.so); do rm -f '$(DESTDIR)$(plugindir)'/$$file; done
-	for file in libmemories-core.so $(library_soname) $(library_file) $(library_file_of_1_0); do \
+	for file in libmemories-core.so $(library_soname) $(library_file) $(former_library_files); do \
 	  rm -f '$(DESTDIR)$(libdir)'/$$file; \
 	done
 	rm -rf '$(DESTDIR)$(python_packagedir)/__pycache__'

@@ -1,5 +1,5 @@
 AC_PREREQ([2.71])
-AC_INIT([memories], [1.1.0], [https://github.com/memories-dev/memories/issues], [memories])
+AC_INIT([memories], [1.2.0], [https://github.com/memories-dev/memories/issues], [memories])
 AC_CONFIG_SRCDIR([include/memories/plugin.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
@@ -9,7 +9,7 @@ AM_SILENT_RULES([yes])
 dnl The ABI of plugins (include/memories/plugin.h) and of the library.
 AC_SUBST([ABI_MAJOR], [1])
 AC_SUBST([ABI_MINOR], [5])
-AC_SUBST([LIBRARY_VERSION_INFO], [1:0:1])
+AC_SUBST([LIBRARY_VERSION_INFO], [2:0:2])
 
 dnl 1.2.3 -> 10203
 AC_SUBST([VERSION_NUMBER], [m4_esyscmd_s([echo ]AC_PACKAGE_VERSION[ | awk -F. '{ print $1 * 10000 + $2 * 100 + $3 }'])])

@@ -5,8 +5,8 @@ lib_LTLIBRARIES += core/libmemories-core.la
 library_version = $(word $1,$(subst :, ,$(LIBRARY_VERSION_INFO)))
 library_soname = libmemories-core.so.$(shell expr $(call library_version,1) - $(call library_version,3))
 library_file = $(library_soname).$(call library_version,3).$(call library_version,2)
-# A link, so that a program which names the file of 1.0.0 gets the library that fits the installed plugins.
-library_file_of_1_0 = libmemories-core.so.0.0.0
+# Links, so that a program which names the file of 1.0.0 or 1.1.0 gets the library that fits the installed plugins.
+former_library_files = libmemories-core.so.0.0.0 libmemories-core.so.0.1.0
 core_libmemories_core_la_SOURCES =
 core_libmemories_core_la_LIBADD = $(library_libs)
 core_libmemories_core_la_LDFLAGS = $(AM_LDFLAGS) -version-info $(LIBRARY_VERSION_INFO) \

@@ -4,6 +4,6 @@
 
 /* The last release that changed them. A node restarts a program whose bytes differ, so they contain neither
  * MEMORIES_VERSION nor the commit: a release that changes something else leaves them running. */
-#define SHIPPED_VERSION "1.1.0"
+#define SHIPPED_VERSION "1.2.0"
 
 #endif

@@ -13,7 +13,7 @@ from .postgres import PostgresDeployment
 from .standalone import StandaloneDeployment
 from .swarmed import SwarmedDeployment
 
-__version__ = "1.1.0"
+__version__ = "1.2.0"
 
 __all__ = [
     "Busy",
