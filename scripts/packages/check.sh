@@ -3,15 +3,15 @@
 #
 # For root, before a release: `make check-packages`. Without SUITE: bookworm and trixie (Debian 12 and 13). build.sh runs in
 # one system with nothing but Debian's minimum, and life.sh in another one, which boots. Its only network is a link to a third
-# one, the host of a site.
+# one, the host of a site. life.sh runs once for each of `last_releases`, whose packages it upgrades.
 #
 # The packages are left in build/packages/SUITE/debs, or below MEMORIES_PACKAGES_DIR. With MEMORIES_PACKAGES_KEEP=1 the
-# systems and the last release's packages are kept there too, for the next run. CCACHE_DIR: a cache for the compiler.
-# MEMORIES_PACKAGES_STEPS: some of build, release and life. DEB_BUILD_OPTIONS is passed on.
-# DEB_BUILD_PROFILES=pkg.memories.cross adds the server for the other processor.
+# systems and those releases' packages are kept there too, for the next run. CCACHE_DIR: a cache for the compiler.
+# MEMORIES_PACKAGES_STEPS: some of build, release and life. MEMORIES_PACKAGES_RELEASES: some of `last_releases`.
+# DEB_BUILD_OPTIONS is passed on. DEB_BUILD_PROFILES=pkg.memories.cross adds the server for the other processor.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
-last_release=3d0748b0
+last_releases=${MEMORIES_PACKAGES_RELEASES:-213c3b7d9 3d0748b0} # 1.1.0 and 1.0.0d
 fail() { echo "check.sh: $*" >&2; exit 1; }
 [ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
 for program in git:git ip:iproute2 mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
@@ -40,7 +40,7 @@ become_container() {
     SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --quiet --register=no ${cgroups:+--keep-unit} --directory="$tree" \
         --machine="memories-packages-$$-$name" --link-journal=no --timezone=off --console=pipe --setenv=LANG=C.UTF-8 \
         --setenv=DEBIAN_FRONTEND=noninteractive --setenv=http_proxy="${http_proxy:-}" \
-        --bind-ro="$root/scripts/packages:/scripts" --bind="$work/debs:/debs" --bind="$work/release:/release" \
+        --bind-ro="$root/scripts/packages:/scripts" --bind="$work/debs:/debs" ${release:+"--bind=$work/release/$release:/release"} \
         --bind="$work/archives:/var/cache/apt/archives" --bind-ro="$root/tests/end_to_end/lib:/test-lib" "$@" </dev/null
 }
 
@@ -96,16 +96,22 @@ build() {
 }
 
 step_build() {
+    release=
     git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -cf - | build new
 }
 
 step_release() {
-    [ ! -e "$work/release/$last_release" ] || return 0
-    git -C "$root" archive $last_release | build release
-    : >"$work/release/$last_release"
+    for release in $last_releases; do
+        [ ! -e "$work/release/$release/built" ] || continue
+        rm -rf "$work/release/$release"
+        mkdir "$work/release/$release"
+        git -C "$root" archive "$release" | build release
+        : >"$work/release/$release/built"
+    done
 }
 
-step_life() {
+# Runs life.sh in new systems, with the packages of $release.
+live() {
     rm -rf --one-file-system "$work/bare" "$work/host"
     cp -a "$work/base" "$work/bare"
     cp -a "$work/base" "$work/host"
@@ -119,7 +125,16 @@ step_life() {
     plug_in "$host_init" 10.0.0.2
     # By a unit, so that all is in the machine's cgroups, and has nothing of this environment.
     nsenter --all --target "$init" systemd-run --quiet --wait --pipe --setenv=HOME=/root /scripts/life.sh </dev/null 2>&1 | cat
-    [ -e "$work/bare/root/passed" ] || fail "the packages have failed in $suite"
+    [ -e "$work/bare/root/passed" ] || fail "the packages have failed in $suite, with the release $release"
+}
+
+step_life() {
+    for release in $last_releases; do
+        echo "==== $suite: life, with an upgrade from $release"
+        live
+        shut_down
+        remove_leftovers
+    done
 }
 
 clean_up() {

@@ -1,4 +1,4 @@
-# The site that life.sh deploys with the last release's packages, so it has only keys which that release knows.
+# The site that life.sh deploys with the packages of earlier releases, so it has only keys which they all know.
 topology: standalone
 provider: ssh
 name: site
