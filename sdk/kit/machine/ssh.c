@@ -69,6 +69,8 @@ static int add_login(struct memories_call *call, json_object *words, const struc
         failed |= json_add_string(words, *option);
     if (manner.is_unattended)
         failed |= add_option(words, "BatchMode=yes");
+    if (manner.has_terminal) /* or ssh ends the output with "Connection to HOST closed." */
+        failed |= add_option(words, "LogLevel=ERROR");
     /* A cloud's network forgets a silent connection, such as that of a long command. */
     failed |= add_option(words, manner.is_unattended ? "ServerAliveInterval=20" : "ServerAliveInterval=60");
     if (manner.own_key)

@@ -31,7 +31,9 @@ expect 7 memories run shop -- sh -c 'echo "$(cat version) $KEY $1"; exit 7' sh "
 equal "$out" "one value it's \\ !"
 memories run shop -- id -un | finds -e '-main$'
 equal "$(echo piped | memories run shop -- cat)" piped
-python3 -c 'import pty; pty.spawn(["memories", "run", "shop", "--", "tty"])' </dev/null | finds /dev/pts/
+screen=$(python3 -c 'import pty; pty.spawn(["memories", "run", "shop", "--", "tty"])' </dev/null)
+contains "$screen" /dev/pts/
+echo "$screen" | lacks -i 'connection to .* closed'
 
 echo "it ends with its caller"
 memories run shop --job long &
