@@ -35,12 +35,19 @@ static const struct pace slow = { 15, 20, 40, 60, 120, 2 << 20, 200 };
 /* No transaction spans two shared deployments, so both could end up with the name, or in charge. */
 static int refuse_shared(const struct session *source, memories_error **error)
 {
-    if (!store_is_shared(source->store) && !shared_is_configured(source->context))
+    static const char remaining[] = "run `memories state leave`, migrate, and then share the new deployment with "
+                                    "`memories state join ADDRESS` and `memories state push`";
+    if (store_is_shared(source->store)) {
+        error_set(error, MEMORIES_UNSUPPORTED, "%s can't be migrated while it is in the shared state", source->id);
+        error_hint(error, "run `memories state pull` for it and for each deployment that it uses; then %s", remaining);
+        return MEMORIES_UNSUPPORTED;
+    }
+    if (!shared_is_configured(source->context))
         return 0;
-    return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "move the deployment to an unshared state directory with `memories state pull`, migrate "
-                           "it there, and share the new deployment with `memories state push`",
-                           "%s can't be migrated while it is in the shared state", source->id);
+
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, remaining,
+                           "%s can't be migrated while this machine creates new deployments in a shared state",
+                           source->id);
 }
 
 static int check_authority(struct session *source, memories_error **error)

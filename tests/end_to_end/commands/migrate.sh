@@ -29,6 +29,11 @@ equal "$(echo "$out" | jq -c '[.expected_pause_s > 0, .keeps_address, .previous_
     '[true,true,"notes-previous",["app"],[]]'
 expect 3 memories migrate notes one.yaml
 contains "$err" "already has the topology standalone"
+expect 0 env MEMORIES_STATE_PASSPHRASE='what only the team knows' memories state init "$test_dir/team"
+expect 1 memories migrate notes three.yaml --dry-run
+contains "$err" "while this machine creates new deployments in a shared state"
+contains "$err" "memories state leave"
+expect 0 memories state leave --yes
 expect 3 memories migrate notes three.yaml --set server=null
 contains "$err" "can't be transferred to this configuration"
 expect 1 memories migrate notes three.yaml --set server.gateway.tokens=null
