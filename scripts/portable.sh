@@ -51,7 +51,6 @@ assemble() {
 
     mkdir "$images"
     for node in $architectures; do cp -a "$work/$node/images" "$images/$node"; done
-    for name in $(ls "$images/$1") memories-worker; do ln -s "$1/$name" "$images/$name"; done
     ln -s "../../lib/memories/images/$1/memories-worker/run" "$prefix/libexec/memories/memories-worker"
 }
 

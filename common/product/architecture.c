@@ -35,10 +35,18 @@ bool architecture_has(const char *architecture, const char *name)
            !access(path, F_OK);
 }
 
+const char *architecture_choose(const char *architecture, const char *name)
+{
+    if (architecture_has(architecture, name))
+        return architecture;
+    return architecture_has(architecture_own(), name) ? architecture_own() : NULL;
+}
+
 char *architecture_path(const char *architecture, const char *name)
 {
-    return architecture_has(architecture, name) ? text_format("%s/%s/%s", installed_images().path, architecture, name)
-                                                : text_format("%s/%s", installed_images().path, name);
+    const char *directory = architecture_choose(architecture, name);
+    return directory ? text_format("%s/%s/%s", installed_images().path, directory, name)
+                     : text_format("%s/%s", installed_images().path, name);
 }
 
 const char *architecture_of_program(const char *path)

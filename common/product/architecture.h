@@ -2,7 +2,7 @@
  * architecture.h - which of the installation's programs are for which processor (docs/operating/install.md)
  *
  * Those for this machine lie in installed_images().path. Below it, a directory such as "arm64" has those for another
- * one.
+ * one. The portable tarball has such a directory for this machine too.
  */
 #ifndef COMMON_PRODUCT_ARCHITECTURE_H
 #define COMMON_PRODUCT_ARCHITECTURE_H
@@ -14,6 +14,9 @@ const char *architecture_own(void);
 
 /* Whether the directory of this architecture has the file or folder. architecture: may be NULL. */
 bool architecture_has(const char *architecture, const char *name);
+
+/* The directory from which architecture_path takes the file or folder; NULL: installed_images().path itself. */
+const char *architecture_choose(const char *architecture, const char *name);
 
 /* The file or folder for this architecture, or else the one for this machine. New string; NULL without memory. */
 char *architecture_path(const char *architecture, const char *name);

@@ -4,6 +4,8 @@
 
 #include <stdbool.h>
 
+#define BUNDLE_CURL_LIBRARY "libcurl-memories.so.4"
+
 /* Where the bundled libraries look for CA certificates by themselves. Only Debian and its relatives have both files. */
 #define BUNDLE_CURL_CA_FILE "/etc/ssl/certs/ca-certificates.crt"
 #define BUNDLE_OPENSSL_CA_FILE "/usr/lib/ssl/cert.pem"

@@ -84,14 +84,19 @@ static struct installed_directory exactly(const char *path)
 }
 
 /* A file that was copied alone, such as the library into another program's lib, goes on using the installation. */
-static struct installed_directory locate(const char *configured)
+static struct installed_directory locate_below(const char *prefix, const char *configured)
 {
     const char *tail = below_prefix(configured);
-    AUTO_FREE char *prefix = tail ? moved_prefix() : NULL;
     struct installed_directory moved;
-    if (!prefix || !is_closed_to_others(prefix) || !join(moved.path, prefix, tail))
+    if (!prefix || !tail || !join(moved.path, prefix, tail))
         return exactly(configured);
     return access(moved.path, F_OK) == 0 || access(configured, F_OK) != 0 ? moved : exactly(configured);
+}
+
+static struct installed_directory locate(const char *configured)
+{
+    AUTO_FREE char *prefix = moved_prefix();
+    return locate_below(prefix && is_closed_to_others(prefix) ? prefix : NULL, configured);
 }
 
 /* A relative path would mean something else to a node, which has a working directory of its own. */
@@ -127,7 +132,13 @@ struct installed_directory installed_bundle(void)
     return locate(LIBDIR "/memories/bundled");
 }
 
+/* Without an installation to fall back on, the loader gets the open prefix, and explains why it refuses those plugins.
+ */
 struct installed_directory installed_plugins(void)
 {
-    return locate(PLUGINDIR);
+    if (access(PLUGINDIR, F_OK) == 0)
+        return locate(PLUGINDIR);
+
+    AUTO_FREE char *prefix = moved_prefix();
+    return locate_below(prefix, PLUGINDIR);
 }

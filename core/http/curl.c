@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdbool.h>
 
+#include "common/product/bundle.h"
 #include "core/base/error.h"
 
 /* This name has been the same since 2006: https://curl.se/libcurl/abi.html */
@@ -25,10 +26,10 @@ static int load_failed(memories_error **error)
 
 static int load(memories_error **error)
 {
-    void *library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+    void *library = dlopen(bundle_exists() ? BUNDLE_CURL_LIBRARY : LIBRARY, RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
     if (!library)
         return load_failed(error);
-#define FIND(name) \
+#define FIND(name)                                                           \
     if (!(curl.name = (__typeof__(curl.name))dlsym(library, "curl_" #name))) \
         return load_failed(error);
     CURL_FUNCTIONS(FIND)

@@ -194,7 +194,7 @@ static int check_shipped(const struct knowledge *known, json_object *node, const
     if (!path || architecture_has(has, file))
         return path ? 0 : error_no_memory(error);
     const char *built_for = architecture_of_program(path), *what = text_after(name, "memories-");
-    if (!built_for)
+    if (!built_for && !bundle_exists())
         built_for = architecture_own();
     if (has && built_for && strcmp(has, built_for)) {
         AUTO_FREE char *machine = describe_machine(known, node);

@@ -17,7 +17,7 @@ BUNDLE = "lib/memories/bundled"  # also in common/product/installation.c
 TRIPLETS = {0x3e: "x86_64-linux-gnu", 0xb7: "aarch64-linux-gnu"}  # by e_machine
 
 SYSTEM_PACKAGES = {"libc6", "libgcc-s1", "libstdc++6"}
-LOADED_BY_NAME = ["libcurl.so.4", "libidn2.so.0"]
+CURL, IDN = "libcurl.so.4", "libidn2.so.0"  # loaded with dlopen
 PROGRAMS = ["etcdctl", "openssl", "pgbackrest", "python3", "restic"]
 
 PYTHON = "python3.11"
@@ -106,7 +106,7 @@ class Bundle:
     def add_libraries(self, core: Path) -> dict[str, str]:
         """Returns the new names of the libraries that were renamed."""
         linked = [soname for file in dynamic_files(self.prefix) for soname in needed_by(file)]
-        needed = self.closure(linked + LOADED_BY_NAME)
+        needed = self.closure(linked + [CURL, IDN])
         renamed = {soname: private_name(soname) for soname in needed - self.closure(needed_by(core))}
 
         for soname in needed:
@@ -115,8 +115,7 @@ class Bundle:
             if soname in renamed:
                 output_of("patchelf", "--set-soname", target.name, target)
 
-        for soname in LOADED_BY_NAME:
-            (self.libraries / soname).symlink_to(renamed[soname])
+        (self.libraries / IDN).symlink_to(renamed[IDN])  # The kit, which loads it, knows nothing of a bundle.
         return renamed
 
     def relink(self, file: Path, renamed: dict[str, str]) -> None:

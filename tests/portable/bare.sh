@@ -51,6 +51,17 @@ expect 0 as_ann memories plugins
 for plugin in aws azure gcp local ssh consensus postgres standalone swarmed; do contains "$out" "$plugin"; done
 for program in etcdctl openssl pgbackrest restic; do expect 0 as_ann "$bundle/bin/$program" version; done
 
+echo "the Python package finds them too"
+expect 0 as_ann PYTHONPATH="$(find "$system$prefix/lib" -path '*-packages' -printf "$prefix/lib/%P")" "$bundle/bin/python3" -B -S \
+    -c 'from memories.deployments import _library; _library.library()'
+test ! -e "$system$bundle/lib/libcurl.so.4" # Loaded by this name, it would also serve the program and third-party plugins.
+
+echo "an installation that others can change is refused with the reason"
+chmod o+w "$system$prefix"
+expect 0 as_ann memories plugins
+contains "$out$err" "chmod"
+chmod o-w "$system$prefix"
+
 echo "doctor names what local lacks"
 expect 0 as_ann memories doctor local
 for package in python3 etcd-server haproxy postgresql pgbackrest restic; do contains "$out" "apt-get install $package"; done
@@ -138,6 +149,9 @@ if [ -n "${MEMORIES_TEST_TARBALL:-}" ]; then
         expect 0 as_ann memories validate nodes.yaml
         echo "$err" | lacks -i -e 'is built for' -e apt-get
     done
+    echo '{topology: swarmed, provider: ssh, config: {hosts: [web1.invalid], network: {domain: shop.example.org},
+           services: [{name: web, image: "nginx@sha256:'"$(printf %064d 0)"'", port: 80}]}}' >"$system/home/ann/swarm.yaml"
+    expect 0 as_ann memories validate swarm.yaml
     echo '{topology: standalone, config: {isolation: process, server: {models: [{name: a, url: "http://localhost:1/v1"}]}}}' \
         >"$system/home/ann/models.yaml"
     expect 1 as_ann memories deploy models.yaml

@@ -51,9 +51,8 @@ const char *builtin_archive(json_object *request, json_object *service)
 {
     if (!service_has_gateway_image(service))
         return BUILTIN_IMAGE ".tar";
-    const char *architecture = architecture_for(request, service);
-    bool uses_nodes_lego = architecture_has(architecture, GATEWAY_SLIM_IMAGE ".tar") &&
-                           !architecture_has(architecture, GATEWAY_IMAGE ".tar");
+    const char *directory = architecture_choose(architecture_for(request, service), GATEWAY_SLIM_IMAGE ".tar");
+    bool uses_nodes_lego = directory && !architecture_has(directory, GATEWAY_IMAGE ".tar");
     return service_orders_certificates(service) && !uses_nodes_lego ? GATEWAY_IMAGE ".tar" : GATEWAY_SLIM_IMAGE ".tar";
 }
 

@@ -371,9 +371,12 @@ def _open(name: str) -> ctypes.CDLL:
 
 
 def _installed() -> str:
-    """`make install` leaves a link to the library here, unless the system finds it by its name."""
+    """`make install` leaves a link to the library here, unless the system finds it by its name.
+
+    The link is resolved, because the loader would look for bundled libraries relative to the link.
+    """
     link = os.path.join(os.path.dirname(__file__), SONAME)
-    return link if os.path.exists(link) else SONAME
+    return os.path.realpath(link) if os.path.exists(link) else SONAME
 
 
 def library() -> ctypes.CDLL:
