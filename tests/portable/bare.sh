@@ -59,7 +59,7 @@ test ! -e "$system$bundle/lib/libcurl.so.4" # Loaded by this name, it would also
 echo "an installation that others can change is refused with the reason"
 chmod o+w "$system$prefix"
 expect 0 as_ann memories plugins
-contains "$out$err" "chmod"
+contains "$out$err" "$prefix is writable by other users"
 chmod o-w "$system$prefix"
 
 echo "doctor names what local lacks"
