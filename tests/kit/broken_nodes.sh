@@ -27,7 +27,7 @@ check_with 1 's/for port in BOOTSTRAP.get("ports") or \[\])/for port in [])/' "p
 
 only=accounts
 check_with 0 '' 'ok 2 - accounts'
-check_with 1 's/if account == "root":/if True:/' 'a service with a user runs as root'
+check_with 1 's/if account == "root" or/if True or/' 'a service with a user runs as root'
 check_with 1 's/f"memories-{service/f"other-{service/' 'is not memories-probe'
 check_with 1 's/\["--user-group"\] if/["--user-group", "--groups", GROUP] if/' 'that is apart is in the group'
 check_with 1 's/shutil.chown(path, owners\[0\])/pass/' 'cannot read its own closed file'
@@ -44,7 +44,7 @@ fi
 
 echo "a provider that declares a firewall, and gives the rules to its machines"
 only=firewall
-compile 's/\\"local_data\\": true, /&\\"enforces_firewall\\": true, /
+compile 's/\(enforces_firewall\\": \)false/\1true/
     s/^ *json_object_array_add(get(result, "resources"), resource);/set(get(resource, "inputs"), "network", json_object_get(get(spec, "network"))); &/'
 # forwards_if CONDITION - on `port`, and the rules that name it
 forwards_if() {
