@@ -150,7 +150,7 @@ if [ -n "${MEMORIES_TEST_TARBALL:-}" ]; then
         echo "$err" | lacks -i -e 'is built for' -e apt-get
     done
     echo '{topology: swarmed, provider: ssh, config: {hosts: [web1.invalid], network: {domain: shop.example.org},
-           services: [{name: web, image: "nginx@sha256:'"$(printf %064d 0)"'", port: 80}]}}' >"$system/home/ann/swarm.yaml"
+           server: {}}}' >"$system/home/ann/swarm.yaml"
     expect 0 as_ann memories validate swarm.yaml
     echo '{topology: standalone, config: {isolation: process, server: {models: [{name: a, url: "http://localhost:1/v1"}]}}}' \
         >"$system/home/ann/models.yaml"
