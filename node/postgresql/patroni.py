@@ -90,6 +90,7 @@ def protect_clones() -> None:
 
     A clone has a backup_label until it has started. A version without this method runs unchanged.
     """
+    import_module("patroni.postgresql")  # In Patroni 4, a circular import fails unless it begins here.
     loop_class = import_module("patroni.ha").Ha
     recover: Any = getattr(loop_class, "_handle_crash_recovery", None)
     if not recover:
