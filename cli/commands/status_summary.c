@@ -256,13 +256,21 @@ static struct form_state state_of_condition(json_object *condition)
     return state_of_word(json_get_string(condition, "state"));
 }
 
-/* service: the program of the part, by which it is known to exist if it has not reported. */
+/* Whether the program shows that a part exists which has not reported. With `uses`, the database's program may only
+ * forward connections, and the row "Uses" has the state of the real database. */
+static bool is_silent(json_object *status, const char *service)
+{
+    json_object *program = json_find(json_get(status, "node_programs"), "name", service);
+    bool may_forward = text_equals(service, DATABASE_SERVICE) && json_count(json_get(status, "uses"));
+    return program && !(may_forward && json_says(program, "state", "running"));
+}
+
 static void print_part(json_object *status, const char *label, const char *part, const char *service)
 {
     json_object *condition = find_worst_condition(status, part);
     if (condition)
         form_row(LABEL(label), state_of_condition(condition), "%s", "");
-    else if (json_find(json_get(status, "node_programs"), "name", service))
+    else if (is_silent(status, service))
         form_row(LABEL(label), state_of_silence(status), "%s", "");
 }
 

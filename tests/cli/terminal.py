@@ -309,6 +309,13 @@ def check_status_hides_nothing():
     assert "healthy" not in text, text
 
 
+def check_status_of_used_database():
+    """The node's service only forwards connections to the cluster."""
+    text = status_screen(node_programs=[{"name": "memories-database", "state": "running"}], uses=[{"name": "db"}],
+                         health_conditions=[{"part": "uses", "state": "ok"}])
+    assert "Uses:        healthy: db" in text and "Database:" not in text, text
+
+
 def check_status_misleads_nobody():
     """Updates also restart a program, and a job's time may have passed."""
     text = status_screen(node_programs=[{"name": "worker", "state": "running", "up_ms": 5000, "restarts": 2},
@@ -387,7 +394,7 @@ def check_signal():
 
 for check in (check_region, check_narrowed, check_plain, check_lines_above, check_interrupt, check_autoscale,
               check_list, check_folded, check_services, check_words, check_results, check_steps,
-              check_status_fits, check_status_hides_nothing, check_status_misleads_nobody, check_bar, check_delete,
-              check_backup, check_heal, check_signal):
+              check_status_fits, check_status_hides_nothing, check_status_of_used_database,
+              check_status_misleads_nobody, check_bar, check_delete, check_backup, check_heal, check_signal):
     check()
     print(f"ok: {check.__name__}")
