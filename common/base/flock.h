@@ -9,6 +9,10 @@
 
 #define FLOCK_POLL_MS 2
 
+/* The error after a wait in vain. The arguments of the format are the path and the seconds. */
+#define FLOCK_BUSY_FORMAT "%s has been locked by another command for %d s"
+#define FLOCK_BUSY_HINT "continue or end that command, which may be suspended, and try again"
+
 /* As flock, but fails with EWOULDBLOCK after this time: the holder may be suspended. */
 static inline int flock_within(int fd, int operation, int64_t timeout_ms)
 {

@@ -13,6 +13,5 @@ int file_lock(int fd, int operation, const char *path, memories_error **error)
     if (errno != EWOULDBLOCK)
         return error_set_errno(error, errno, "can't lock %s", path);
 
-    return error_with_hint(error, MEMORIES_BUSY, "continue or end that command, which may be suspended, and try again",
-                           "%s has been locked by another command for %d s", path, TIMEOUT_S);
+    return error_with_hint(error, MEMORIES_BUSY, FLOCK_BUSY_HINT, FLOCK_BUSY_FORMAT, path, TIMEOUT_S);
 }

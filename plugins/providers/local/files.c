@@ -132,9 +132,8 @@ int32_t local_file_lock(int fd, const char *path, struct problem *problem)
     if (errno != EWOULDBLOCK)
         return problem_set_errno(problem, errno, "can't lock %s", path);
 
-    problem_set(problem, MEMORIES_BUSY, "%s has been locked by another command for %d s", path, LOCK_TIMEOUT_S);
-    problem_hint(problem, "continue or end that command, which may be suspended, and try again");
-    return MEMORIES_BUSY;
+    problem_set(problem, MEMORIES_BUSY, FLOCK_BUSY_FORMAT, path, LOCK_TIMEOUT_S);
+    return problem_hint(problem, FLOCK_BUSY_HINT);
 }
 
 json_object *local_json_read(const char *path, struct problem *problem)

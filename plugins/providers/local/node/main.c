@@ -212,7 +212,7 @@ static int32_t become_alive(const struct launch *launch, bool *running, struct p
 {
     int64_t deadline_ms = clock_monotonic_ms() + END_MS;
     *running = false;
-    while (node_lock_take(launch->alive, NODE_LOCK_ALIVE, false)) {
+    while (node_lock_take(launch->alive, NODE_LOCK_ALIVE)) {
         if (errno != EAGAIN && errno != EACCES)
             return problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, launch->path);
         int32_t failed = ask_holder(launch, running, error);
@@ -235,8 +235,8 @@ static int32_t take_node(struct launch *launch, const char *directory, bool *run
         return problem_set_errno(error, errno, "can't use the node's directory %s", directory);
     launch->alive = node_lock_open(launch->directory);
     launch->change = launch->alive < 0 ? -1 : node_lock_open(launch->directory);
-    if (launch->change < 0 || node_lock_take(launch->change, NODE_LOCK_CHANGE, true))
-        return problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, launch->path);
+    if (node_lock_change(launch->change, launch->path, NODE_CHANGE_TIMEOUT_S, error))
+        return error->code;
     int32_t failed = become_alive(launch, running, error);
     if (failed || *running)
         return failed;

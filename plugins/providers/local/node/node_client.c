@@ -79,8 +79,8 @@ static int32_t lock_for_sweep(struct sweeping *sweeping)
     AUTO_FD int lock = openat(sweeping->directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
     if (lock < 0)
         return errno == ENOENT ? 0 : problem_set_errno(error, errno, "can't open %s/" NODE_LOCK_FILE, sweeping->path);
-    if (node_lock_take(lock, NODE_LOCK_CHANGE, true))
-        return problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, sweeping->path);
+    if (node_lock_change(lock, sweeping->path, NODE_CHANGE_TIMEOUT_S, error))
+        return error->code;
     if (node_lock_held(lock, NODE_LOCK_ALIVE))
         return problem_set(error, MEMORIES_BUSY, "the node in %s is running", sweeping->path);
     struct node_record record;
@@ -299,11 +299,11 @@ static bool tell_by_signal(int lock, struct process *supervisor)
 static int lock_for_stop(int directory, struct node_job *job)
 {
     AUTO_FD int lock = openat(directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-    if (lock >= 0 && !node_lock_take(lock, NODE_LOCK_CHANGE, true))
-        return steal_fd(&lock);
-    if (lock >= 0 || errno != ENOENT)
-        job->result = problem_set_errno(&job->error, errno, "can't lock %s/" NODE_LOCK_FILE, job->directory);
-    return -1;
+    if (lock < 0 && errno == ENOENT)
+        return -1;
+
+    job->result = node_lock_change(lock, job->directory, NODE_CHANGE_TIMEOUT_S, &job->error);
+    return job->result ? -1 : steal_fd(&lock);
 }
 
 /* Tells the supervisor to stop, and holds its process. None is held when the supervisor does not run (result

@@ -7,17 +7,32 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/providers/local/node/base.h"
+#include "common/base/flock.h"
 
 int node_lock_open(int directory)
 {
     return openat(directory, NODE_LOCK_FILE, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-int node_lock_take(int fd, enum node_lock_byte byte, bool wait)
+int node_lock_take(int fd, enum node_lock_byte byte)
 {
     struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = (off_t)byte, .l_len = 1 };
-    return TEMP_FAILURE_RETRY(fcntl(fd, wait ? F_OFD_SETLKW : F_OFD_SETLK, &lock));
+    return TEMP_FAILURE_RETRY(fcntl(fd, F_OFD_SETLK, &lock));
+}
+
+int32_t node_lock_change(int fd, const char *directory, int timeout_s, struct problem *problem)
+{
+    int64_t deadline_ms = clock_monotonic_ms() + timeout_s * 1000;
+    while (fd < 0 || node_lock_take(fd, NODE_LOCK_CHANGE)) {
+        if (fd < 0 || errno != EAGAIN)
+            return problem_set_errno(problem, errno, "can't lock %s/" NODE_LOCK_FILE, directory);
+        if (clock_monotonic_ms() >= deadline_ms) {
+            problem_set(problem, MEMORIES_BUSY, FLOCK_BUSY_FORMAT, directory, timeout_s);
+            return problem_hint(problem, FLOCK_BUSY_HINT);
+        }
+        clock_wait(FLOCK_POLL_MS, NULL);
+    }
+    return MEMORIES_OK;
 }
 
 bool node_lock_held(int fd, enum node_lock_byte byte)

@@ -13,9 +13,11 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 
 #define NODE_CGROUP_LENGTH_MAX 1000
+#define NODE_CHANGE_TIMEOUT_S 300
 
 enum node_lock_byte {
     NODE_LOCK_ALIVE = 0,    /* held by the supervisor as long as it lives */
@@ -31,8 +33,10 @@ struct node_record {
 
 /* Opens the lock file of the node in `directory`, and creates it when it is missing; -1 with errno. */
 int node_lock_open(int directory);
-/* 0, or -1 with errno: EAGAIN when another holds it and `wait` is false. */
-int node_lock_take(int fd, enum node_lock_byte byte, bool wait);
+/* 0, or -1 with errno: EAGAIN when another holds it. */
+int node_lock_take(int fd, enum node_lock_byte byte);
+/* Waits for NODE_LOCK_CHANGE. MEMORIES_BUSY after the timeout. fd: -1 after a failed open. */
+int32_t node_lock_change(int fd, const char *directory, int timeout_s, struct problem *problem);
 bool node_lock_held(int fd, enum node_lock_byte byte);
 
 /* True when there is a record. */

@@ -343,7 +343,7 @@ static void begin_stop(struct supervisor *supervisor)
     if (supervisor->stopping)
         return;
     supervisor->stopping = true;
-    node_lock_take(supervisor->setup.lock, NODE_LOCK_STOPPING, false);
+    node_lock_take(supervisor->setup.lock, NODE_LOCK_STOPPING);
     log_file_printf(&supervisor->log, "stopping");
     if (!supervisor->monitoring.is_off)
         metrics_finish(&supervisor->metrics);

@@ -533,8 +533,8 @@ static pid_t hold_node(const char *node, bool is_starting, int *tell)
     if (!holder) {
         close(go[1]);
         int alive = open_lock(node), change = open_lock(node);
-        if (node_lock_take(alive, NODE_LOCK_ALIVE, false) ||
-            (is_starting && node_lock_take(change, NODE_LOCK_CHANGE, false)) || write(ready[1], "", 1) != 1)
+        if (node_lock_take(alive, NODE_LOCK_ALIVE) || (is_starting && node_lock_take(change, NODE_LOCK_CHANGE)) ||
+            write(ready[1], "", 1) != 1)
             _exit(1);
         _exit(read(go[0], &byte, 1) != 0);
     }
@@ -546,7 +546,23 @@ static pid_t hold_node(const char *node, bool is_starting, int *tell)
     return holder;
 }
 
-/* A process and not a thread: valgrind stops all threads while one waits for such a lock. */
+START_TEST(the_wait_for_another_change_ends)
+{
+    const char *node = node_make("n", SLEEPER);
+    write_below(node, "lock", "0 0 -\n");
+    int holder = open_lock(node), waiter = open_lock(node);
+    struct problem error;
+
+    ck_assert_int_eq(node_lock_change(holder, node, 1, &error), MEMORIES_OK);
+    ck_assert_int_eq(node_lock_change(waiter, node, 1, &error), MEMORIES_BUSY);
+    ck_assert_ptr_nonnull(strstr(error.message, "has been locked by another command for 1 s"));
+
+    close(holder);
+    ck_assert_int_eq(node_lock_change(waiter, node, 1, &error), MEMORIES_OK);
+    close(waiter);
+}
+END_TEST
+
 static pid_t stop_in_child(const char *node, int tell)
 {
     pid_t child = fork();
@@ -948,6 +964,7 @@ int main(void)
     tcase_add_test(test_case, a_start_waits_for_the_end_of_a_stop);
     tcase_add_test(test_case, a_stop_works_without_the_socket);
     tcase_add_loop_test(test_case, a_stop_waits_for_who_can_not_be_reached_yet_or_any_more, 0, 2);
+    tcase_add_test(test_case, the_wait_for_another_change_ends);
     tcase_add_test(test_case, a_killed_supervisor_leaves_nothing_after_a_sweep);
     tcase_add_test(test_case, a_sweep_finds_a_process_without_an_environment);
     tcase_add_test(test_case, a_killed_supervisor_is_replaced_by_a_start);
