@@ -77,6 +77,10 @@ static enum load_failure refuse_relative(const char *directory, memories_error *
 
 static enum load_failure check_search_path(const char *search_path, memories_error **error)
 {
+    if (strchr(installed.path, ':') && text_equals(search_path, installed.path))
+        return refuse(LOAD_UNTRUSTED_PATH, search_path, "move the installation to a directory without a colon", error,
+                      "the path of the installation contains a colon, which separates the directories of plugins");
+
     enum load_failure failure = LOAD_OK;
     for (char *directory; !failure && (directory = search_path_next(&search_path)); free(directory))
         failure = directory[0] == '/' ? LOAD_OK : refuse_relative(directory, error);

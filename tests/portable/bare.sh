@@ -62,6 +62,13 @@ expect 0 as_ann memories plugins
 contains "$out$err" "$prefix is writable by other users"
 chmod o-w "$system$prefix"
 
+echo "a colon in the installation's path is refused with the reason"
+mv "$system$prefix" "$system$prefix:2"
+echo '{topology: standalone, config: {}}' >"$system/home/ann/plain.yaml"
+expect 1 as_ann "$prefix:2/bin/memories" validate plain.yaml
+contains "$err" "the path of the installation contains a colon"
+mv "$system$prefix:2" "$system$prefix"
+
 echo "doctor names what local lacks"
 expect 0 as_ann memories doctor local
 for package in python3 etcd-server haproxy postgresql pgbackrest restic; do contains "$out" "apt-get install $package"; done
@@ -155,5 +162,6 @@ if [ -n "${MEMORIES_TEST_TARBALL:-}" ]; then
     echo '{topology: standalone, config: {isolation: process, server: {models: [{name: a, url: "http://localhost:1/v1"}]}}}' \
         >"$system/home/ann/models.yaml"
     expect 1 as_ann memories deploy models.yaml
+    echo "$err" | lacks 'apt-get install.* memories-worker'
     contains "$err" "-$(uname -m | sed s/aarch64/arm64/).tar.xz in the same directory"
 fi

@@ -248,6 +248,7 @@ struct missing {
     char *search_path;
     const char *path; /* the first program that the configuration names by its path and that can't be executed */
     const char *hint; /* of a package that is missing; or NULL */
+    bool lacks_worker_tarball;
     char programs[512];
     char packages[512];
 };
@@ -286,7 +287,12 @@ static void check_worker(struct missing *missing, json_object *spec, json_object
     static const char name[] = "memories-worker";
     bool is_wanted = json_find(json_get(bootstrap, "packages"), "name", "memories-server") &&
                      json_has_string(json_get(json_get(spec, "memories_server"), "tokens"), name);
-    if (is_wanted && !json_get(missing->checked, name) && !is_installed(missing, name))
+    if (!is_wanted || json_get(missing->checked, name) || is_installed(missing, name))
+        return;
+
+    if (bundle_exists())
+        missing->lacks_worker_tarball = true;
+    else
         add_word(missing->packages, sizeof missing->packages, " ", name);
 }
 
@@ -335,6 +341,17 @@ static int32_t check_supervisor(struct preparation *preparation)
     return preparation->problem.code;
 }
 
+static int32_t hint_at_missing(struct problem *problem, const struct missing *missing)
+{
+    AUTO_FREE char *tarball = missing->lacks_worker_tarball ? architecture_package_remedy(NULL, WORKER_NAME) : NULL;
+    if (missing->packages[0])
+        return problem_hint(problem, "install the missing programs: apt-get install %s%s%s", missing->packages,
+                            tarball ? "; then " : "", tarball ? tarball : "");
+    if (tarball || missing->hint)
+        return problem_hint(problem, "%s", tarball ? tarball : missing->hint);
+    return problem_hint(problem, "install the program, or give its full path");
+}
+
 static int32_t check_programs(struct preparation *preparation)
 {
     AUTO_JSON json_object *checked = json_object_new_object();
@@ -353,16 +370,7 @@ static int32_t check_programs(struct preparation *preparation)
         return missing.path ? refuse_path(&preparation->problem, missing.path) : 0;
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED, "not installed on this machine: %s", missing.programs);
     problem_cause(&preparation->problem, "looked for in %s", search_path);
-    AUTO_FREE char *tarball = bundle_exists() ? architecture_package_remedy(NULL, WORKER_NAME) : NULL;
-    if (tarball && !strcmp(missing.packages, WORKER_NAME))
-        problem_hint(&preparation->problem, "%s", tarball);
-    else if (missing.packages[0])
-        problem_hint(&preparation->problem, "install the missing programs: apt-get install %s", missing.packages);
-    else if (missing.hint)
-        problem_hint(&preparation->problem, "%s", missing.hint);
-    else
-        problem_hint(&preparation->problem, "install the program, or give its full path");
-    return preparation->problem.code;
+    return hint_at_missing(&preparation->problem, &missing);
 }
 
 /* A swarm's server is not among the packages: it runs in a container, whose image can have its own HAProxy. */

@@ -59,19 +59,25 @@ static int32_t find_archive(struct memories_call *call, json_object *request, js
     return *path ? MEMORIES_OK : plugin_no_memory(call);
 }
 
+static const char *archive_remedy(struct swarm *swarm, json_object *service)
+{
+    if (json_get(service, "image_archive"))
+        return "create the archive with `docker save`, and give its absolute path";
+
+    const char *remedy = builtin_remedy(swarm->call, swarm->request, service, builtin_package(service));
+    if (!remedy || service_has_gateway_image(service))
+        return remedy;
+    return plugin_format(swarm->call, "%s, or name another image", remedy);
+}
+
 static int32_t fail_on_archive(struct swarm *swarm, json_object *service, const char *path, const char *why)
 {
-    bool builtin = !json_get(service, "image_archive");
     if (image_archive_is_kept(service))
         return plugin_fail(swarm->call, MEMORIES_INVALID, "config.services",
                            "create the archive with `docker save`, and give its path as image_archive",
                            "the image archive of service %s can't be used: %s", json_get_string(service, "name"), why);
-    const char *hint = builtin ? plugin_format(swarm->call, "install the missing package (apt-get install %s)%s",
-                                               builtin_package(service),
-                                               service_has_gateway_image(service) ? "" : ", or name another image")
-                               : "create the archive with `docker save`, and give its absolute path";
-    return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path, hint, "the image archive of service %s can't be used: %s",
-                       json_get_string(service, "name"), why);
+    return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path, archive_remedy(swarm, service),
+                       "the image archive of service %s can't be used: %s", json_get_string(service, "name"), why);
 }
 
 /* "blobs/sha256/0123…" or "0123….json": the digest in it. */

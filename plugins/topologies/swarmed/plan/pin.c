@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/architecture.h"
+#include "common/product/bundle.h"
 #include "common/product/installation.h"
 #include "common/product/omission.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
@@ -111,9 +112,12 @@ static int32_t require_lego(struct memories_call *call, json_object *request, js
     if (json_get(json_get(request, "pinned"), GATEWAY_SERVICE) || json_get(pinned, "haproxy") ||
         (json_get(pinned, "image_id") && !strcmp(builtin_archive(request, service), GATEWAY_IMAGE ".tar")))
         return MEMORIES_OK;
-    return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.network",
-                       "run: apt-get install lego ca-certificates; then install the package " GATEWAY_PROGRAM
-                       ", or if memories was built from its sources, build and install it again",
+
+    const char *hint = "run: apt-get install lego ca-certificates; then install the package " GATEWAY_PROGRAM
+                       ", or if memories was built from its sources, build and install it again";
+    if (bundle_exists())
+        hint = builtin_remedy(call, request, service, GATEWAY_PROGRAM);
+    return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.network", hint,
                        "a swarm requests its certificates with lego, but this installation has no image that contains "
                        "lego (" GATEWAY_IMAGE ".tar)");
 }

@@ -719,7 +719,7 @@ START_TEST(the_builtin_image_says_how_it_is_made)
     expect_step("initializing the swarm on manager-1", "init manager-1\n");
     expect_error(MEMORIES_NOT_FOUND, path,
                  "the image archive of service memories-api can't be used: No such file or directory",
-                 "install the missing package (apt-get install memories-server), or name another image");
+                 "install it: apt-get install memories-server, or name another image");
 }
 END_TEST
 
