@@ -5,7 +5,8 @@ plain_tests += tests/abi/abidiff.sh
 plain_tests += tests/abi/exports.sh
 plain_tests += tests/abi/headers.sh
 plain_tests += tests/abi/layout.sh
-system_tests += tests/abi/literal/sample.sh tests/abi/literal/features.sh tests/abi/literal/matrix.sh
+system_tests += tests/abi/literal/sample.sh tests/abi/literal/features.sh tests/abi/literal/matrix.sh \
+    tests/abi/literal/matrix_clusters.sh
 EXTRA_DIST += tests/abi/literal/cases.sh tests/abi/literal/machine.py tests/abi/literal/provider-literal.c
 EXTRA_DIST += tests/abi/layout.c tests/abi/symbols.list \
 	tests/abi/1.0/memories/memories.h tests/abi/1.0/memories/plugin.h tests/abi/1.0/memories/version.h \

@@ -312,3 +312,10 @@ END
     has_nothing_to_do
     compile
 }
+
+# try_on_each_abi CASE…
+try_on_each_abi() {
+    for each_abi in $(distinct_abis); do
+        for each_case; do try "$each_abi:$each_case"; done
+    done
+}
