@@ -119,7 +119,7 @@ def keep_units_running(stem: str) -> None:
     """In /run, since a change of the units themselves would restart the node."""
     path = Path(f"/run/systemd/system/{stem}-.service.d/memory.conf")
     if not path.exists():
-        path.parent.mkdir(parents=True, exist_ok=True)
+        path.parent.mkdir(exist_ok=True)
         path.write_text(UNIT_SETTINGS)
         subprocess.call(["systemctl", "daemon-reload"])
 

@@ -998,6 +998,8 @@ class Accounts(Case):
         self.assertEqual(node.lines("release"), ["daemon"])
         self.assertEqual((node.config / "closed").owner(), "daemon")
         node.await_line("web", "2")
+        if "OWN_MOUNTS" in os.environ:  # By this directory, programs know that systemd runs.
+            self.assertFalse(Path("/run/systemd/system").exists())
 
     def test_long_name(self):
         """test_machine.c expects the same account of the kit."""
