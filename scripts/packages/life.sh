@@ -96,6 +96,7 @@ visitors() (
 orders() { curl -fsS "https://$domain/orders" | sort; }
 no_order_lost() { [ "$(orders)" = "$(echo tea | sort - site.written)" ] || fail "the site has not the orders that it has acknowledged"; }
 site_says() { [ "$(curl -fsS "https://$domain")" = "$1" ] || fail "the site does not say: $1"; }
+site_protocol() { await -o /dev/null -w '%{http_version}' "https://$domain"; }
 on_host() { ssh -n $host_address "$@"; }
 site_processes() { on_host "pgrep -x 'gunicorn|memories-server|memories-gatewa'; pgrep -ox postgres" | paste -sd ' '; }
 
@@ -261,6 +262,7 @@ last_release() {
     cp -R /scripts/site orders
     run memories deploy orders/memories.yaml
     await "https://$domain"
+    protocol=$(site_protocol)
     curl -fsS "https://$domain" -d tea
     store_note single
     store_note cluster
@@ -326,8 +328,9 @@ after_the_upgrade() {
     run memories start cluster
     ! programs | grep '(deleted)$' || fail "the last release still runs"
     on_host pgrep -x memories-gatewa || fail "the site has not the new gateway"
-    if on_host /usr/sbin/haproxy -v | grep -q 'version 2[.]6'; then http=1.1; else http=2; fi
-    [ "$(await -o /dev/null -w '%{http_version}' "https://$domain")" = $http ] || fail "the site does not speak HTTP/$http"
+    # The site keeps the protocol that its release offered, except where HAProxy truncates responses of HTTP/2.
+    if on_host /usr/sbin/haproxy -v | grep -q 'version 2[.]6'; then protocol=1.1; fi
+    [ "$(site_protocol)" = "$protocol" ] || fail "the site does not speak HTTP/$protocol"
     [ "$(grep -c 'Issued certificate' pebble.log)" = 1 ] || fail "the site has ordered another certificate"
 
     say "Backups of both releases can be restored"
