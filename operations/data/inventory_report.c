@@ -20,7 +20,8 @@ static void add_backup(struct buffer *text, json_object *backup)
 {
     const char *location = json_get_string_or(backup, "location", "a pipe");
     if (json_says(backup, "kind", "archive"))
-        buffer_printf(text, "archived to %s; whether the archive has the latest changes was not checked", location);
+        buffer_printf(text, "the archive %s is configured; whether it has the latest changes was not checked",
+                      location);
     else
         buffer_printf(text, "last backed up at %s to %s", json_get_string_or(backup, "at", "?"), location);
 
