@@ -13,7 +13,7 @@ mkdir -p "${1:?usage: fetch-story.sh DIRECTORY}"
 cd "$1"
 image=systemd,systemd-sysv,dbus,openssh-server,sudo,nftables,ca-certificates,iproute2,netbase,procps
 offered='python3 postgresql haproxy lego logrotate pgbackrest restic nodejs curl docker.io docker-cli iptables etcd-server patroni python3-etcd'
-runtime=nodejs=24
+runtimes='nodejs=24 nodejs=26' # the default of a project, which Parse Server gets; and the guide's
 
 fetch_debian() {
     # shellcheck disable=SC2016 # for apt
@@ -47,8 +47,10 @@ fetch_npm() {
 }
 
 fetch_conda() {
-    CONDA_PKGS_DIRS=$PWD/cache micromamba create --no-rc --yes --quiet --download-only --root-prefix "$PWD/mamba" \
-        --name node --override-channels --channel conda-forge $runtime
+    for runtime in $runtimes; do
+        CONDA_PKGS_DIRS=$PWD/cache micromamba create --no-rc --yes --quiet --download-only --root-prefix "$PWD/mamba" \
+            --name node --override-channels --channel conda-forge "$runtime"
+    done
     python3 "$story/mirror.py" conda
     find served -name repodata.json -exec zstd -q {} +
     rm -rf cache mamba
@@ -65,6 +67,6 @@ provide() {
     cd ..
 }
 
-provide conda "$runtime $(micromamba --version)"
+provide conda "$runtimes $(micromamba --version)"
 provide npm "$(find "$story/project" -type f | sort | xargs -d '\n' cat | cksum)"
 provide debian "$image $offered"

@@ -71,11 +71,11 @@ install_postgresql() (
     install_postgresql >postgresql.log 2>&1 || echo "PostgreSQL 17 is not installed; it needs micromamba. See $PWD/postgresql.log"
 } &
 [ -z "$all" ] || (mkdir -p azurite && cd azurite && install_npm_packages buckets/azurite) >azurite.log 2>&1 ||
-    echo "Azurite is not installed; it needs Node.js 20 and npm. See $PWD/azurite.log"
+    echo "Azurite is not installed; it needs Node.js 26 and npm. See $PWD/azurite.log"
 [ -z "$all" ] || (mkdir -p drivers && cd drivers && install_npm_packages postgres/drivers) >drivers.log 2>&1 ||
     echo "node-postgres is not installed; it needs Node.js and npm. See $PWD/drivers.log"
 install_npm_packages server/clients >npm.log 2>&1 ||
-    echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
+    echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 26 and npm. See $PWD/npm.log"
 install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"
 [ -z "$all" ] || [ "$(id -u)" -ne 0 ] || "$scripts/fetch-story.sh" story >story.log 2>&1 ||
     echo "The hosts and the project of examples/story.sh are missing; they need debootstrap, npm and micromamba. See $PWD/story.log"
