@@ -40,5 +40,6 @@ apt-get install --no-install-recommends python3
 follow_first_plugin
 follow_first_program
 
-apt-get install --no-install-recommends cmake meson
+# Debian's CMake is too old for the page, so only tests/minimal.sh follows those commands.
+apt-get install --no-install-recommends meson
 follow_cmake_and_meson
