@@ -25,11 +25,11 @@ PARTS_SHARED([ingress], [$enable_server $enable_gateway])
 PARTS_SHARED([service], [$enable_server $enable_gateway $enable_agent])
 AM_CONDITIONAL([PARTIAL_BUILD], [test -n "$OMITTED_PARTS"])
 
+MEMORIES_CHOOSE_CC
 AC_USE_SYSTEM_EXTENSIONS
-AC_PROG_CC
+MEMORIES_CHECK_CC
 dnl Only tests use a C++ compiler, and skip without one.
 AC_PROG_CXX
-AS_CASE([$ac_cv_prog_cc_c11], [no], [AC_MSG_ERROR([a C17 compiler is needed (apt-get install gcc)])])
 AM_PROG_AR
 LT_PREREQ([2.4.6])
 LT_INIT([dlopen disable-static pic-only])
@@ -49,7 +49,7 @@ AC_ARG_ENABLE([static-plugins], [AS_HELP_STRING([--enable-static-plugins],
 AC_ARG_ENABLE([sanitizers], [AS_HELP_STRING([--enable-sanitizers@<:@=trap@:>@],
     [build with AddressSanitizer and UBSan; with trap, UBSan raises SIGILL in place of its message])],
     [], [enable_sanitizers=no])
-AC_ARG_ENABLE([fuzzing], [AS_HELP_STRING([--enable-fuzzing], [build the libFuzzer targets (needs CC=clang)])],
+AC_ARG_ENABLE([fuzzing], [AS_HELP_STRING([--enable-fuzzing], [build the libFuzzer targets (needs CC=clang-22)])],
     [], [enable_fuzzing=no])
 AM_CONDITIONAL([STATIC_PLUGINS], [test "x$enable_static_plugins" = xyes])
 AC_CHECK_TOOL([OBJCOPY], [objcopy])

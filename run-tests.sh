@@ -15,12 +15,13 @@
 # What passes then counts as passed and is named as unsteady, also in build/unsteady.txt. --all names each skip that
 # tests/skips.txt does not allow as unlisted. Both fail a release (scripts/release-check.sh).
 #
+# --ci and --all need GCC 16 for the sanitizers; they also use CMake 4.4 and Node.js 26, or skip those tests.
 # For Debian 12 (the quick tier also for 13), as root (everything) or as a user with sudo (what needs root is skipped, and says so).
 . "$(dirname "$0")/scripts/common.sh"
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
 quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml e2fsprogs'
-ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
+ci_packages='clang meson abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
     python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
     python3-psycopg2 python3-venv patroni python3-etcd nginx podman crun slirp4netns docker-registry pgbackrest restic patchelf'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
@@ -61,6 +62,8 @@ case $tier in all | vm) export MEMORIES_TEST_LIMIT_S="${MEMORIES_TEST_LIMIT_S:-1
 [ $tier != vm ] || export MEMORIES_VM_DIR="${MEMORIES_VM_DIR:-$build/vm}"
 
 has_one_build() { [ $tier = quick ] || [ $tier = vm ]; }
+
+has_one_build || has_gcc_16 || fail "--$tier needs GCC 16: plugins can't be linked with Clang's sanitizers"
 
 plain=$build/tree sanitized=$build/asan
 if has_one_build; then

@@ -8,7 +8,6 @@
 #define CLI_COMMAND_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

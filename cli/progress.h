@@ -17,7 +17,6 @@
 #define CLI_PROGRESS_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

@@ -6,7 +6,6 @@
 #ifndef CLI_PROGRESS_STEPS_H
 #define CLI_PROGRESS_STEPS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

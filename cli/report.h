@@ -7,7 +7,6 @@
 #define CLI_REPORT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "cli/command.h"

@@ -1,10 +1,11 @@
 // deploy.cpp - deploy a configuration from C++, print where it answers, remove it again
 //
-//     c++ -std=c++17 deploy.cpp $(pkg-config --cflags --libs memories-core) -o deploy
+//     c++ -std=c++23 deploy.cpp $(pkg-config --cflags --libs memories-core) -o deploy
 //     MEMORIES_PROVIDER=local ./deploy standalone.yaml
-#include <iostream>
+#include <cstdio>
 #include <memories/memories.h>
 #include <memory>
+#include <print>
 #include <stdexcept>
 
 template <auto function> struct Free {
@@ -33,7 +34,7 @@ static void deploy(const char *file)
     memories_error *error = nullptr;
     memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
     options.on_event = [](const memories_event *event, void *) {
-        std::clog << "\r" << int(100 * event->progress) << " %";
+        std::print(stderr, "\r{} %", int(100 * event->progress));
     };
     Context context(memories_context_new(&options, &error));
     check(error);
@@ -41,12 +42,12 @@ static void deploy(const char *file)
     check(error);
     Deployment site(memories_deploy(context.get(), config.get(), 0, &error));
     check(error);
-    std::cout << memories_deployment_id(site.get()) << " is " << memories_deployment_status(site.get()) << '\n';
+    std::println("{} is {}", memories_deployment_id(site.get()), memories_deployment_status(site.get()));
     for (size_t i = 0; i < memories_deployment_endpoint_count(site.get()); i++)
-        std::cout << "endpoint " << memories_deployment_endpoint(site.get(), i) << '\n';
+        std::println("endpoint {}", memories_deployment_endpoint(site.get(), i));
     Deployment gone(memories_delete(context.get(), memories_deployment_id(site.get()), 0, &error));
     check(error);
-    std::cout << memories_deployment_id(gone.get()) << " is " << memories_deployment_status(gone.get()) << '\n';
+    std::println("{} is {}", memories_deployment_id(gone.get()), memories_deployment_status(gone.get()));
 }
 
 int main(int argc, char **argv)
@@ -54,7 +55,7 @@ int main(int argc, char **argv)
     try {
         deploy(argc == 2 ? argv[1] : throw std::invalid_argument("usage: deploy FILE"));
     } catch (const std::exception &problem) {
-        std::cerr << "deploy: " << problem.what() << '\n';
+        std::println(stderr, "deploy: {}", problem.what());
         return 1;
     }
 }

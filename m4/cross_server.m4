@@ -24,7 +24,8 @@ CROSS_SYSROOT=${CROSS_ROOT:+--sysroot=$CROSS_ROOT -L$CROSS_ROOT/usr/lib/$cross_c
 
 have_cross_server=no
 AS_IF([test "x$with_cross_server" != xno], [
-    : "${CROSS_CC:=$cross_cpu-linux-gnu-gcc}"
+    MEMORIES_FIND_COMPILER([CROSS_CC], [$cross_cpu-linux-gnu-gcc])
+    : "${CROSS_CC:=clang-22 --target=$cross_cpu-linux-gnu}"
     test -n "$CROSS_CFLAGS" || CROSS_CFLAGS='$(filter -O% -fstack-% -ffile-prefix-map=%,$(CFLAGS))'
     AC_MSG_CHECKING([whether $CROSS_CC builds a static server for $CROSS_ARCHITECTURE])
     CROSS_MICROHTTPD=`$CROSS_CC $CROSS_SYSROOT -print-file-name=libmicrohttpd.a 2>&AS_MESSAGE_LOG_FD`
@@ -40,7 +41,7 @@ AS_IF([test "x$with_cross_server" != xno], [
         [have_cross_server=yes])
     rm -f conftest conftest.c
     AC_MSG_RESULT([$have_cross_server])
-    cross_packages=crossbuild-essential-$cross_debian
+    cross_packages="clang-22 crossbuild-essential-$cross_debian"
     for package in libjson-c-dev libmicrohttpd-dev libsqlite3-dev libstemmer-dev libutf8proc-dev nettle-dev; do
         cross_packages="$cross_packages $package:$cross_debian"
     done

@@ -6,10 +6,16 @@ say() { printf '\n\033[1m==> %s\033[0m\n' "$*" | if [ -t 1 ] && [ -z "${NO_COLOR
 run() { printf '    $ %s\n' "$*"; "$@"; }
 fail() { printf '%s: %s\n' "$0" "$*" >&2; exit 1; }
 
-# The compiler for nodes with the other architecture.
+has_gcc_16() { [ "$(gcc -dumpversion 2>/dev/null | cut -d . -f 1)" -ge 16 ] 2>/dev/null || command -v gcc-16 >/dev/null; }
+
+# The sources need GCC 16, which Debian 12 and 13 lack, or else Clang 22 (m4/compiler.m4).
+compiler_packages=gcc
+has_gcc_16 || compiler_packages='gcc clang-22'
+
+# The compiler for nodes with the other architecture. Clang takes its linker and runtime from Debian's cross GCC.
 case $(uname -m) in
-x86_64) cross_packages='gcc-aarch64-linux-gnu libc6-dev-arm64-cross' ;;
-aarch64) cross_packages='gcc-x86-64-linux-gnu libc6-dev-amd64-cross' ;;
+x86_64) cross_packages='clang-22 gcc-aarch64-linux-gnu libc6-dev-arm64-cross' ;;
+aarch64) cross_packages='clang-22 gcc-x86-64-linux-gnu libc6-dev-amd64-cross' ;;
 *) cross_packages= ;;
 esac
 

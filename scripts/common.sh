@@ -17,7 +17,7 @@ if [ "$(id -u)" -eq 0 ] && [ "$(stat -c %u "$root")" -ne 0 ] && [ -z "${MEMORIES
 fi
 
 # With check, the build of quickstart.sh can run the unit tests too.
-build_packages='gcc make autoconf automake libtool pkg-config libltdl-dev libcurl4-openssl-dev libjson-c-dev libssl-dev
+build_packages=$compiler_packages' make autoconf automake libtool pkg-config libltdl-dev libcurl4-openssl-dev libjson-c-dev libssl-dev
     libyaml-dev libsqlite3-dev libxml2-dev libmicrohttpd-dev nettle-dev zlib1g-dev libjs-leaflet haproxy
     libstemmer-dev libutf8proc-dev libmagics++-data libgdal-dev python3 tzdata check'
 run_packages='ca-certificates curl etcd-server iproute2 lego netbase nftables openssh-client procps'

@@ -37,11 +37,23 @@ jobs:
       # For the clients and peers of scripts/install-clients.sh
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
+      # Separate prefixes, because the libraries of CMake would shadow Debian's for the compiler
+      - name: Install GCC and CMake
+        run: |
+          conda_forge() { micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$@"; }
+          conda_forge /opt/gcc gcc_impl_linux-64=16 gxx_impl_linux-64=16
+          conda_forge /opt/cmake cmake=4.4
+          ln -s /opt/cmake/bin/cmake /usr/local/bin
+          debian='--sysroot=/ -idirafter /usr/include/x86_64-linux-gnu -B/usr/lib/x86_64-linux-gnu'
+          for name in gcc cc g++ c++; do
+            printf '#!/bin/sh\nexec /opt/gcc/bin/x86_64-conda-linux-gnu-%s %s "$@"\n' "$name" "$debian" |
+              install /dev/stdin "/usr/local/bin/$name"
+          done
       - name: Test
         run: |
           chmod 1777 /tmp

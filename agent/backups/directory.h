@@ -7,7 +7,6 @@
 #ifndef AGENT_BACKUPS_DIRECTORY_H
 #define AGENT_BACKUPS_DIRECTORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "agent/base/clock.h"

@@ -11,7 +11,6 @@
 #define AGENT_BACKUPS_SERIES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -32,7 +32,7 @@ static struct probe *probes; /* those that have not been reaped */
 
 /* The child of a process with threads, so only system calls. A share answers statfs from no cache; and a change of
  * owner to the same one changes nothing, but waits as every write does. */
-static _Noreturn void ask_disk(char *path)
+[[noreturn]] static void ask_disk(char *path)
 {
     closefrom(STDIN_FILENO);
     alarm(PROBE_LIFE_S);

@@ -8,7 +8,6 @@
 #define AGENT_BASE_CLOCK_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/clock.h"

@@ -1,7 +1,6 @@
 /* text.c - the library's errors as text, and single lines, see text.h */
 #include "agent/base/text.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 char *text_of_error(const memories_error *error)

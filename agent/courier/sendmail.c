@@ -1,7 +1,6 @@
 /* sendmail.c - hands a mail to the system's sendmail, with the options that Exim, Postfix, msmtp and dma all have */
 #include <errno.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>

@@ -4,7 +4,6 @@
  * Any part of the URL may be the secret. So neither libcurl's detailed errors nor the server's answer are printed.
  */
 #include <curl/curl.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

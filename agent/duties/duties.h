@@ -3,7 +3,6 @@
 #define AGENT_DUTIES_DUTIES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

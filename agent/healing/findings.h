@@ -3,7 +3,6 @@
 #define AGENT_HEALING_FINDINGS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/product/majority.h"

@@ -8,7 +8,6 @@
 #define AGENT_NOTICES_COURIERS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

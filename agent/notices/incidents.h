@@ -10,7 +10,6 @@
 #define AGENT_NOTICES_INCIDENTS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "agent/base/settings.h"

@@ -9,7 +9,6 @@
 #define AGENT_NOTICES_NOTICE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <time.h>
 
 #include "agent/base/settings.h"

@@ -9,7 +9,6 @@
 #define AGENT_SCHEDULE_JOBS_H
 
 #include <pthread.h>
-#include <stdbool.h>
 
 #include "agent/base/settings.h"
 #include "agent/schedule/lanes.h"

@@ -2,8 +2,6 @@
 #ifndef AGENT_SCHEDULE_SCHEDULE_H
 #define AGENT_SCHEDULE_SCHEDULE_H
 
-#include <stdbool.h>
-
 #include "agent/base/settings.h"
 
 /* How the visits go, the worst first. */

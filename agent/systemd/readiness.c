@@ -2,7 +2,6 @@
 #include "agent/systemd/readiness.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
 #define AGENT_SYSTEMD_UNIT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "agent/base/text.h"

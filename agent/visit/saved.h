@@ -8,7 +8,6 @@
 #define AGENT_VISIT_SAVED_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "agent/base/settings.h"
 

@@ -3,7 +3,6 @@
 
 #include <malloc.h>
 #include <poll.h>
-#include <stdbool.h>
 
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"

@@ -2,8 +2,6 @@
 #ifndef AGENT_WEB_WEB_H
 #define AGENT_WEB_WEB_H
 
-#include <stdbool.h>
-
 #include "agent/base/settings.h"
 #include "common/service/http/tokens.h"
 #include "common/service/support/endpoint.h"

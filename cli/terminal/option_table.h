@@ -2,7 +2,6 @@
 #ifndef CLI_TERMINAL_OPTION_TABLE_H
 #define CLI_TERMINAL_OPTION_TABLE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct option_description {

@@ -7,7 +7,6 @@
 #ifndef CLI_TERMINAL_SCREEN_H
 #define CLI_TERMINAL_SCREEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -2,7 +2,6 @@
 #ifndef CLI_TERMINAL_TABLE_H
 #define CLI_TERMINAL_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { TABLE_COLUMNS_MAX = 8 };

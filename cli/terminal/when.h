@@ -2,7 +2,6 @@
 #ifndef CLI_TERMINAL_WHEN_H
 #define CLI_TERMINAL_WHEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <time.h>

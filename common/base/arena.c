@@ -1,7 +1,7 @@
 /* arena.c - memory that is given back all at once, see arena.h */
 #include "common/base/arena.h"
 
-#include <stdalign.h>
+#include <stdckdint.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,7 +32,7 @@ void arena_clear(struct arena *arena)
 void *arena_take(struct arena *arena, size_t count, size_t item_bytes)
 {
     size_t bytes;
-    if (__builtin_mul_overflow(count, item_bytes, &bytes) || bytes > SIZE_MAX / 2)
+    if (ckd_mul(&bytes, count, item_bytes) || bytes > SIZE_MAX / 2)
         return NULL;
     struct arena_block *block = arena->blocks;
     size_t start = block ? (block->used + alignof(max_align_t) - 1) & -alignof(max_align_t) : 0;

@@ -2,7 +2,6 @@
 #ifndef COMMON_BASE_ARENA_H
 #define COMMON_BASE_ARENA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* All zero is an empty one. */

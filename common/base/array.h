@@ -2,7 +2,6 @@
 #ifndef COMMON_BASE_ARRAY_H
 #define COMMON_BASE_ARRAY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,13 +11,13 @@
 #define array_each(items, count, item) array_each_while(items, count, item, true)
 #define array_each_while(items, count, item, condition)                     \
     for (size_t at_##item = 0; at_##item != SIZE_MAX; at_##item = SIZE_MAX) \
-        for (__typeof__(*(items)) *item; (condition) && at_##item < (count) && (item = &(items)[at_##item++], true);)
+        for (typeof(*(items)) *item; (condition) && at_##item < (count) && (item = &(items)[at_##item++], true);)
 
 /* The address of the first item whose `member` is this text; NULL if there is none, or the text is NULL. */
 #define ARRAY_FIND(items, count, member, text)                      \
     __extension__({                                                 \
         const char *sought_ = (text);                               \
-        __typeof__(*(items)) *found_ = NULL;                        \
+        typeof(*(items)) *found_ = NULL;                            \
         array_each_while(items, count, item_, sought_ && !found_)   \
             found_ = strcmp(item_->member, sought_) ? NULL : item_; \
         found_;                                                     \

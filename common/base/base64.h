@@ -2,7 +2,6 @@
 #ifndef COMMON_BASE_BASE64_H
 #define COMMON_BASE_BASE64_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/kit/base64.h>

@@ -3,7 +3,6 @@
 #define COMMON_BASE_BUFFER_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/kit/buffer.h>

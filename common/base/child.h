@@ -3,7 +3,6 @@
 #define COMMON_BASE_CHILD_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -44,11 +44,11 @@ DEFINE_CLEANUP(cleanup_file, FILE, fclose)
 #define AUTO_FILE __attribute__((cleanup(cleanup_file))) /* for reading: nobody learns whether closing fails */
 
 /* Passes a variable's value out of its scope: `return STEAL(result);` */
-#define STEAL(variable)                          \
-    __extension__({                              \
-        __typeof__(variable) stolen_ = variable; \
-        (variable) = NULL;                       \
-        stolen_;                                 \
+#define STEAL(variable)                      \
+    __extension__({                          \
+        typeof(variable) stolen_ = variable; \
+        (variable) = NULL;                   \
+        stolen_;                             \
     })
 
 static inline int steal_fd(int *fd)

@@ -3,7 +3,6 @@
 #define COMMON_BASE_CLOCK_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Since 1970. It may jump. */

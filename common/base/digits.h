@@ -2,8 +2,6 @@
 #ifndef COMMON_BASE_DIGITS_H
 #define COMMON_BASE_DIGITS_H
 
-#include <stdbool.h>
-
 /* Reads exactly so many digits, and moves *at behind them. Unlike sscanf it takes no spaces and signs. */
 static inline bool digits_read(const char **at, int count, int *number)
 {

@@ -2,7 +2,6 @@
 #ifndef COMMON_BASE_ENCODING_H
 #define COMMON_BASE_ENCODING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

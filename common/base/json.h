@@ -41,8 +41,8 @@ void json_sort_strings(json_object *array);
 
 /* Like json_object_object_foreach, but `object` may be NULL, and neither variable has to be used. */
 #define json_each_member(object, key, value)                   \
-    __attribute__((unused)) const char *key = NULL;            \
-    __attribute__((unused)) json_object *value = NULL;         \
+    [[maybe_unused]] const char *key = NULL;                   \
+    [[maybe_unused]] json_object *value = NULL;                \
     for (struct lh_entry *at_##key = json_first_entry(object); \
          at_##key &&                                           \
          (key = lh_entry_k(at_##key), value = lh_entry_v(at_##key), at_##key = lh_entry_next(at_##key), true);)

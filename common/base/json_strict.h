@@ -9,7 +9,6 @@
 #define COMMON_BASE_JSON_STRICT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 struct json_syntax_error {

@@ -3,7 +3,6 @@
 #define COMMON_BASE_MASK_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 /* A shorter secret stands in many texts and files by chance. */
 #define MASK_BYTES_MIN 6

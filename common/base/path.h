@@ -7,8 +7,6 @@
 #ifndef COMMON_BASE_PATH_H
 #define COMMON_BASE_PATH_H
 
-#include <stdbool.h>
-
 /* Whether the text is evidently what a file would hold: several lines, JSON, PEM, a section, a long token. */
 bool path_is_content(const char *text);
 

@@ -2,7 +2,6 @@
 #ifndef COMMON_BASE_SUGGEST_H
 #define COMMON_BASE_SUGGEST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The name that is closest to `word`, if the difference may be a typing error; else NULL. Letters may be added,

@@ -3,7 +3,6 @@
 #define COMMON_BASE_TEXT_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/kit/text.h>

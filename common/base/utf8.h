@@ -6,7 +6,6 @@
 #ifndef COMMON_BASE_UTF8_H
 #define COMMON_BASE_UTF8_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define UTF8_REPLACEMENT "\xEF\xBF\xBD" /* U+FFFD */

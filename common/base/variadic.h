@@ -16,13 +16,13 @@
     } while (0)
 
 /* The same, as an expression with the function's result. */
-#define VARIADIC_RESULT(format, function, ...)                           \
-    __extension__({                                                      \
-        va_list arguments_;                                              \
-        va_start(arguments_, format);                                    \
-        __auto_type result_ = function(__VA_ARGS__, format, arguments_); \
-        va_end(arguments_);                                              \
-        result_;                                                         \
+#define VARIADIC_RESULT(format, function, ...)                    \
+    __extension__({                                               \
+        va_list arguments_;                                       \
+        va_start(arguments_, format);                             \
+        auto result_ = function(__VA_ARGS__, format, arguments_); \
+        va_end(arguments_);                                       \
+        result_;                                                  \
     })
 
 /* A new string, as from text_format. */

@@ -7,8 +7,6 @@
 #ifndef COMMON_PRODUCT_ARCHITECTURE_H
 #define COMMON_PRODUCT_ARCHITECTURE_H
 
-#include <stdbool.h>
-
 /* "x86_64" or "arm64". NULL for one that the kernel and images may name differently, such as armv7l and arm. */
 const char *architecture_own(void);
 

@@ -2,7 +2,6 @@
 #ifndef COMMON_PRODUCT_BACKUP_NAME_H
 #define COMMON_PRODUCT_BACKUP_NAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef COMMON_PRODUCT_BUNDLE_H
 #define COMMON_PRODUCT_BUNDLE_H
 
-#include <stdbool.h>
-
 #define BUNDLE_CURL_LIBRARY "libcurl-memories.so.4"
 
 /* Where the bundled libraries look for CA certificates by themselves. Only Debian and its relatives have both files. */

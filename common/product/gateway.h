@@ -3,7 +3,6 @@
 #ifndef COMMON_PRODUCT_GATEWAY_H
 #define COMMON_PRODUCT_GATEWAY_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "common/base/buffer.h"

@@ -2,7 +2,6 @@
 #ifndef COMMON_PRODUCT_GUNICORN_H
 #define COMMON_PRODUCT_GUNICORN_H
 
-#include <stdbool.h>
 #include <string.h>
 
 /* Each may open a connection to PostgreSQL, which takes 100, and two versions run at once in an update. */

@@ -2,7 +2,6 @@
 #include "common/product/installation.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -7,8 +7,6 @@
 #ifndef COMMON_PRODUCT_OMISSION_H
 #define COMMON_PRODUCT_OMISSION_H
 
-#include <stdbool.h>
-
 /* The texts of an error. Both name the switch. */
 struct omission {
     char problem[160];

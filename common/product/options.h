@@ -2,7 +2,6 @@
 #ifndef COMMON_PRODUCT_OPTIONS_H
 #define COMMON_PRODUCT_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /* project.c - the name that an application's directory suggests, see project.h */
 #include "common/product/project.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 struct project_name project_default_name(const char *directory)

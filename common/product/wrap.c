@@ -1,7 +1,6 @@
 /* wrap.c - breaks help and messages between words, to the width of a terminal, see wrap.h */
 #include "common/product/wrap.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>

@@ -1,7 +1,6 @@
 /* argument.c - checks the arguments of public functions, see argument.h */
 #include "core/base/argument.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "core/base/error.h"

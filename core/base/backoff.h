@@ -2,7 +2,6 @@
 #ifndef CORE_BASE_BACKOFF_H
 #define CORE_BASE_BACKOFF_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Whether a failure with `code` (MEMORIES_…) may pass by itself. */

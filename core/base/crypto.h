@@ -2,7 +2,6 @@
 #ifndef CORE_BASE_CRYPTO_H
 #define CORE_BASE_CRYPTO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/base/error.h"

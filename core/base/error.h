@@ -11,7 +11,6 @@
 #define CORE_BASE_ERROR_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

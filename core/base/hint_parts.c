@@ -1,7 +1,6 @@
 /* hint_parts.c - finds the commands and options that a hint names, see hint_parts.h */
 #include "core/base/hint_parts.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -2,8 +2,6 @@
 #ifndef CORE_BASE_SECRET_H
 #define CORE_BASE_SECRET_H
 
-#include <stdbool.h>
-
 #define SECRET_NAME_BYTES_MAX 63
 
 /* The secret's name in such a text; NULL if the text is not a reference. References with a slash mean the deployment's

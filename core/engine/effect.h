@@ -3,7 +3,6 @@
 #define CORE_ENGINE_EFFECT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 struct effect {
     bool replaces;   /* a part in "replace_on" differs, or one in "grows" comes or goes */

@@ -9,7 +9,6 @@
 
 #include <json-c/json.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/engine/plan.h"

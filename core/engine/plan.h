@@ -24,7 +24,6 @@
 #define CORE_ENGINE_PLAN_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

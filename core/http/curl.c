@@ -3,7 +3,6 @@
 
 #include <dlfcn.h>
 #include <pthread.h>
-#include <stdbool.h>
 
 #include "common/product/bundle.h"
 #include "core/base/error.h"
@@ -30,7 +29,7 @@ static int load(memories_error **error)
     if (!library)
         return load_failed(error);
 #define FIND(name)                                                           \
-    if (!(curl.name = (__typeof__(curl.name))dlsym(library, "curl_" #name))) \
+    if (!(curl.name = (typeof(curl.name))dlsym(library, "curl_" #name))) \
         return load_failed(error);
     CURL_FUNCTIONS(FIND)
 #undef FIND

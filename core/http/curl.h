@@ -38,7 +38,7 @@
     FUNCTION(url_get) \
     FUNCTION(url_set)
 
-#define CURL_FUNCTION_MEMBER(name) __typeof__(curl_##name) *name;
+#define CURL_FUNCTION_MEMBER(name) typeof(curl_##name) *name;
 struct curl_functions {
     CURL_FUNCTIONS(CURL_FUNCTION_MEMBER)
 };

@@ -2,8 +2,6 @@
 #ifndef CORE_HTTP_TRANSFER_H
 #define CORE_HTTP_TRANSFER_H
 
-#include <stdbool.h>
-
 #include "common/base/buffer.h"
 #include "core/http/curl.h"
 #include "core/http/http.h"

@@ -2,7 +2,6 @@
 #ifndef CORE_LOADER_ISOLATE_WIRE_H
 #define CORE_LOADER_ISOLATE_WIRE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

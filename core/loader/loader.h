@@ -9,7 +9,6 @@
 
 #include <json-c/json.h>
 #include <pthread.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

@@ -2,7 +2,6 @@
 #ifndef CORE_LOADER_NAME_H
 #define CORE_LOADER_NAME_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PLUGIN_NAME_BYTES 32 /* with the NUL */

@@ -10,7 +10,6 @@
 #include <json-c/json.h>
 #include <pthread.h>
 #include <sqlite3.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

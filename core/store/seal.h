@@ -8,8 +8,6 @@
 #ifndef CORE_STORE_SEAL_H
 #define CORE_STORE_SEAL_H
 
-#include <stdbool.h>
-
 #include <memories/memories.h>
 
 #include "core/store/database.h"

@@ -12,7 +12,6 @@
 #define CORE_STORE_STORE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

@@ -2,8 +2,6 @@
 #ifndef CORE_VALIDATOR_ADDRESS_H
 #define CORE_VALIDATOR_ADDRESS_H
 
-#include <stdbool.h>
-
 struct address_block {
     int family;    /* AF_INET or AF_INET6 */
     unsigned bits; /* the length of the prefix */

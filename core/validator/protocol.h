@@ -4,7 +4,6 @@
 #define CORE_VALIDATOR_PROTOCOL_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 /* Whether the text is a protocol: "tcp", "esp", "50", "all". This is the format "protocol". */
 bool protocol_valid(const char *text);

@@ -9,7 +9,6 @@
 #define CORE_VALIDATOR_SCHEMA_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

@@ -4,7 +4,6 @@
 
 #include <json-c/json.h>
 #include <regex.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* ---- format.c: the values of JSON Schema's `format` keyword that memories knows; docs/sdk/schema.md lists them ----

@@ -3,7 +3,6 @@
 #define CORE_VALIDATOR_SCHEMA_PROBLEM_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/base/buffer.h"

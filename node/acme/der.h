@@ -2,7 +2,6 @@
 #ifndef NODE_ACME_DER_H
 #define NODE_ACME_DER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #define NODE_ACME_DIAGNOSIS_H
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "common/base/text.h"
@@ -25,6 +24,6 @@ bool diagnosis_set(struct diagnosis *diagnosis, enum cause cause, const char *fo
 /* ---- A line of the gateway's log about a certificate ---- */
 
 #define acme_log(name, format, ...) \
-    fprintf(stderr, "%s: certificate %s: " format "\n", program_invocation_short_name, name, ##__VA_ARGS__)
+    fprintf(stderr, "%s: certificate %s: " format "\n", program_invocation_short_name, name __VA_OPT__(, ) __VA_ARGS__)
 
 #endif

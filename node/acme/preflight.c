@@ -15,7 +15,7 @@
 #define CHALLENGE_BYTES_MAX 256
 #define LISTED_MAX 6
 
-_Static_assert(LOOKUP_ADDRESSES_MAX <= PARALLEL_GET_TARGETS_MAX, "one parallel_get tries all addresses of a name");
+static_assert(LOOKUP_ADDRESSES_MAX <= PARALLEL_GET_TARGETS_MAX, "one parallel_get tries all addresses of a name");
 
 struct check {
     const struct acme_settings *settings;

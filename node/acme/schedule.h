@@ -6,7 +6,6 @@
 #ifndef NODE_ACME_SCHEDULE_H
 #define NODE_ACME_SCHEDULE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef NODE_INGRESS_CONFIGURATION_H
 #define NODE_INGRESS_CONFIGURATION_H
 
-#include <stdbool.h>
-
 #include "common/base/buffer.h"
 #include "common/service/gateway/haproxy.h"
 #include "common/service/support/problem.h"

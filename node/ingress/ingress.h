@@ -8,8 +8,6 @@
 #ifndef NODE_INGRESS_INGRESS_H
 #define NODE_INGRESS_INGRESS_H
 
-#include <stdbool.h>
-
 #include "common/service/support/problem.h"
 
 /* ---- The node gateway's options, which memories-gateway and `memories-server --ingress` share ---- */

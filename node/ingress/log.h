@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdio.h>
 
-#define ingress_log(format, ...) fprintf(stderr, "%s: " format "\n", program_invocation_short_name, ##__VA_ARGS__)
+#define ingress_log(format, ...) \
+    fprintf(stderr, "%s: " format "\n", program_invocation_short_name __VA_OPT__(, ) __VA_ARGS__)
 
 #endif

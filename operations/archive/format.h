@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 #include <openssl/evp.h>
+#include <stdckdint.h>
 #include <stdio.h>
 
 #include "common/base/json.h"
@@ -44,7 +45,7 @@ static inline uint64_t backup_bundle_bytes(json_object *header)
     int64_t sum = 0;
     json_each(json_get(header, "bundles"), bundle) {
         int64_t bytes = json_get_int(bundle, "bytes", -1);
-        if (bytes < 0 || __builtin_add_overflow(sum, bytes, &sum))
+        if (bytes < 0 || ckd_add(&sum, sum, bytes))
             return UINT64_MAX;
     }
     return (uint64_t)sum;

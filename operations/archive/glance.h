@@ -3,7 +3,6 @@
 #define OPERATIONS_ARCHIVE_GLANCE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "operations/archive/format.h"
 

@@ -8,7 +8,6 @@
 #ifndef OPERATIONS_ARCHIVE_SEALING_H
 #define OPERATIONS_ARCHIVE_SEALING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #ifndef OPERATIONS_BACKUP_HOOKS_H
 #define OPERATIONS_BACKUP_HOOKS_H
 
-#include <stdbool.h>
-
 #include "operations/node/way_back.h"
 
 bool hooks_are_given(const struct session *session);

@@ -7,8 +7,6 @@
 #ifndef OPERATIONS_BACKUP_RESTORE_H
 #define OPERATIONS_BACKUP_RESTORE_H
 
-#include <stdbool.h>
-
 #include "operations/archive/backup_file.h"
 #include "operations/node/way_back.h"
 

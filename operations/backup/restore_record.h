@@ -2,8 +2,6 @@
 #ifndef OPERATIONS_BACKUP_RESTORE_RECORD_H
 #define OPERATIONS_BACKUP_RESTORE_RECORD_H
 
-#include <stdbool.h>
-
 #include "operations/archive/backup_file.h"
 #include "operations/session/session.h"
 

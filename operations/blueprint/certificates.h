@@ -11,7 +11,6 @@
 #define OPERATIONS_BLUEPRINT_CERTIFICATES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/loader/loader.h"

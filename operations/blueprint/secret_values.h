@@ -8,7 +8,6 @@
 #define OPERATIONS_BLUEPRINT_SECRET_VALUES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

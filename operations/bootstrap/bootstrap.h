@@ -3,7 +3,6 @@
 #define OPERATIONS_BOOTSTRAP_BOOTSTRAP_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

@@ -13,7 +13,6 @@
 #define OPERATIONS_BOOTSTRAP_EXPLICIT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "core/loader/loader.h"
 

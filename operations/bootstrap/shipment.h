@@ -9,7 +9,6 @@
 #define OPERATIONS_BOOTSTRAP_SHIPMENT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

@@ -13,7 +13,6 @@
 
 #include <json-c/json.h>
 #include <openssl/evp.h>
-#include <stdbool.h>
 
 #include "common/base/cleanup.h"
 #include "common/product/names.h"

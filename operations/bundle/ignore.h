@@ -6,7 +6,6 @@
 #ifndef OPERATIONS_BUNDLE_IGNORE_H
 #define OPERATIONS_BUNDLE_IGNORE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/memories.h>

@@ -11,7 +11,6 @@
 #define OPERATIONS_CHANGE_MEMBERSHIP_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "operations/change/update.h"
 #include "operations/session/session.h"

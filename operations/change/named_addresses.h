@@ -8,7 +8,6 @@
 #define OPERATIONS_CHANGE_NAMED_ADDRESSES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "operations/blueprint/blueprint.h"
 #include "operations/session/session.h"

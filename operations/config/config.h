@@ -8,7 +8,6 @@
 #define OPERATIONS_CONFIG_CONFIG_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/environments.h>

@@ -7,8 +7,6 @@
 #ifndef OPERATIONS_CONFIG_DOTENV_H
 #define OPERATIONS_CONFIG_DOTENV_H
 
-#include <stdbool.h>
-
 #include "common/base/buffer.h"
 
 enum dotenv_dialect {

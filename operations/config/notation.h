@@ -2,8 +2,6 @@
 #ifndef OPERATIONS_CONFIG_NOTATION_H
 #define OPERATIONS_CONFIG_NOTATION_H
 
-#include <stdbool.h>
-
 #include "common/base/buffer.h"
 
 #define NOTATION_NESTING_MAX 32

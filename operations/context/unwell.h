@@ -9,8 +9,6 @@
 #ifndef OPERATIONS_CONTEXT_UNWELL_H
 #define OPERATIONS_CONTEXT_UNWELL_H
 
-#include <stdbool.h>
-
 bool unwell_is_noted(const char *state_dir, const char *id);
 /* Writes nothing if the note is as it should be. A failure is ignored. */
 void unwell_note(const char *state_dir, const char *id, bool is_unwell);

@@ -4,7 +4,6 @@
 
 #include <openssl/evp.h>
 #include <openssl/x509.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

@@ -3,7 +3,6 @@
 #define OPERATIONS_PKI_DATES_H
 
 #include <openssl/types.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* How the comment begins in a certificate that replaces another one. */

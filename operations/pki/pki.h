@@ -9,7 +9,6 @@
 
 #include <json-c/json.h>
 #include <openssl/types.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

@@ -143,7 +143,7 @@ int tokens_derive(char *token, const char *label)
 
 const char *tokens_find(const char *text, const char *end)
 {
-    _Static_assert(TOKEN_LENGTH == sizeof PREFIX - 1 + 2 * RANDOM_BYTES, "a token is its prefix and its digits");
+    static_assert(TOKEN_LENGTH == sizeof PREFIX - 1 + 2 * RANDOM_BYTES, "a token is its prefix and its digits");
 
     for (; (text = memmem(text, (size_t)(end - text), PREFIX, strlen(PREFIX))); text++)
         if (strspn(text + strlen(PREFIX), "0123456789abcdef") == 2 * RANDOM_BYTES)

@@ -10,7 +10,6 @@
 #define OPERATIONS_PLACE_PLACE_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

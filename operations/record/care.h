@@ -3,7 +3,6 @@
 #define OPERATIONS_RECORD_CARE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 /* The document of memories_care. topology, provider: their descriptions. New reference; NULL: no memory. */
 json_object *care_of(json_object *record, json_object *topology, json_object *provider);

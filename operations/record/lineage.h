@@ -17,7 +17,6 @@
 #ifndef OPERATIONS_RECORD_LINEAGE_H
 #define OPERATIONS_RECORD_LINEAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <json-c/json.h>

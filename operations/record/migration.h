@@ -7,7 +7,6 @@
 #define OPERATIONS_RECORD_MIGRATION_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

@@ -3,7 +3,6 @@
 #define OPERATIONS_RECORD_NAMES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 /* Adds the member "name" of each element. 0, or MEMORIES_NO_MEMORY. */
 int names_add(json_object *names, json_object *services);

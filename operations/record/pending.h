@@ -7,8 +7,6 @@
 #ifndef OPERATIONS_RECORD_PENDING_H
 #define OPERATIONS_RECORD_PENDING_H
 
-#include <stdbool.h>
-
 #include <json-c/json.h>
 
 #include <memories/memories.h>

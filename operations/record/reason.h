@@ -2,8 +2,6 @@
 #ifndef OPERATIONS_RECORD_REASON_H
 #define OPERATIONS_RECORD_REASON_H
 
-#include <stdbool.h>
-
 enum reason {
     FOR_NOTHING, /* it is only looked at */
     FOR_DEPLOY,

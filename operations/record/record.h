@@ -2,8 +2,6 @@
 #ifndef OPERATIONS_RECORD_RECORD_H
 #define OPERATIONS_RECORD_RECORD_H
 
-#include <stdbool.h>
-
 #include <json-c/json.h>
 
 #include <memories/memories.h>

@@ -3,7 +3,6 @@
 #define OPERATIONS_RECORD_SECRET_FORMS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 /* Begins with zeros. Both fields are arrays of binary strings. */
 struct secret_forms {

@@ -2,7 +2,6 @@
 #ifndef OPERATIONS_SESSION_LOG_REQUEST_H
 #define OPERATIONS_SESSION_LOG_REQUEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <json-c/json.h>

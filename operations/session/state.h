@@ -9,7 +9,6 @@
 
 #include <json-c/json.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/base/error.h"

@@ -9,7 +9,6 @@
 #ifndef PLUGINS_COMMON_TAR_H
 #define PLUGINS_COMMON_TAR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -117,6 +117,7 @@ def add_build_system(bundle: Bundle, values: dict[str, str]) -> None:
         text = re.sub(r"@([A-Z_]+)@", lambda match: values[match[1]], template.read_text(encoding="utf-8"))
         bundle.write(Path(template.stem), text.encode())
     bundle.write(Path("LICENSE"), (bundle.srcdir / "LICENSE").read_bytes())
+    bundle.write(Path("m4/compiler.m4"), (bundle.srcdir / "m4/compiler.m4").read_bytes())
     bundle.write(Path("m4/memories.m4"), (bundle.srcdir / "sdk/m4/memories.m4").read_bytes())
 
     subprocess.run(["autoreconf", "--install"], cwd=bundle.top, check=True, stderr=subprocess.PIPE, text=True)

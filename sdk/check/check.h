@@ -9,7 +9,6 @@
 
 #include <json-c/json.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 
 #include "core/loader/call.h"
 #include "core/loader/loader.h"

@@ -16,7 +16,7 @@ struct report {
 };
 
 /* Set while this thread is in one of the author's functions. */
-static _Thread_local __attribute__((tls_model("initial-exec"))) struct report *current;
+static thread_local __attribute__((tls_model("initial-exec"))) struct report *current;
 
 static int32_t hold_error(struct memories_call *call, const struct memories_error_detail *detail)
 {

@@ -343,7 +343,7 @@ static enum load_failure fill_slots(void *ops, uint32_t kind, uint32_t minor, me
 static enum load_failure take_identity(json_object *identity, const struct plugin_file_name *file,
                                        memories_error **error)
 {
-    __typeof__(plugin.ops) ops = { .provider.size = sizeof ops };
+    typeof(plugin.ops) ops = { .provider.size = sizeof ops };
     uint32_t minor = (uint32_t)json_get_int(identity, "abi_minor", 0);
     bool is_driver = file->kind == MEMORIES_PLUGIN_PROVIDER && json_get(identity, "driver");
     bool is_concurrent = is_driver || json_get_bool(identity, "concurrent", false);

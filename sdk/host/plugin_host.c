@@ -277,8 +277,8 @@ static struct memories_host forward_host = {
     .progress = forward_progress,
     .run = forward_run,
 };
-_Static_assert(sizeof forward_host == offsetof(struct memories_host, run) + sizeof forward_host.run,
-               "forward_host must forward every host service that plugin.h declares");
+static_assert(sizeof forward_host == offsetof(struct memories_host, run) + sizeof forward_host.run,
+              "forward_host must forward every host service that plugin.h declares");
 
 /* ---- Calls ------------------------------------------------------------------------------------------------------- */
 

@@ -17,7 +17,7 @@ const struct memories_host *plugin_host;
 
 /* These variables are in the static TLS block. A block that is allocated at its first use may be freed by an ending
  * thread while LeakSanitizer reads it. */
-#define OF_THREAD static _Thread_local __attribute__((tls_model("initial-exec")))
+#define OF_THREAD static thread_local __attribute__((tls_model("initial-exec")))
 OF_THREAD bool lacks_memory;
 
 /* A request that is sent together with the next batch; `request` is NULL if there is none. */

@@ -107,8 +107,8 @@ static int32_t encode(const struct reading *reading, char **name)
     __attribute__((cleanup(cleanup_library))) void *library = dlopen(IDN2_LIBRARY, RTLD_NOW | RTLD_LOCAL);
     int (*look_up)(const uint8_t *, uint8_t **, int) = NULL;
     const char *(*explain)(int) = NULL;
-    if (!library || !(look_up = (__typeof__(look_up))dlsym(library, "idn2_lookup_u8")) ||
-        !(explain = (__typeof__(explain))dlsym(library, "idn2_strerror")))
+    if (!library || !(look_up = (typeof(look_up))dlsym(library, "idn2_lookup_u8")) ||
+        !(explain = (typeof(explain))dlsym(library, "idn2_strerror")))
         return plugin_fail(reading->call, MEMORIES_FAILED, reading->where,
                            "install the library (apt-get install libidn2-0), or write the name in its Punycode form "
                            "(xn--)",

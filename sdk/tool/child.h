@@ -7,7 +7,6 @@
 #ifndef SDK_TOOL_CHILD_H
 #define SDK_TOOL_CHILD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

@@ -37,7 +37,7 @@ static int damaged(const struct reader *reader, const char *what)
 /* A part of the file with `count` items of `size` bytes. NULL if the file is shorter, or the items are not aligned. */
 static const void *part(const struct reader *reader, uint64_t offset, uint64_t count, size_t size)
 {
-    if (offset % _Alignof(elf_address) || offset > reader->size || count > (reader->size - offset) / size)
+    if (offset % alignof(elf_address) || offset > reader->size || count > (reader->size - offset) / size)
         return NULL;
     return reader->bytes + offset;
 }

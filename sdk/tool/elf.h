@@ -7,7 +7,6 @@
 #ifndef SDK_TOOL_ELF_H
 #define SDK_TOOL_ELF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/memories.h>

@@ -7,7 +7,6 @@
 #define SDK_TOOL_TOOL_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/memories.h>

@@ -2,7 +2,6 @@
 #ifndef SERVER_API_IMPORT_STATE_H
 #define SERVER_API_IMPORT_STATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "server/api/bulk.h"

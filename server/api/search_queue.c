@@ -9,9 +9,9 @@
 #include "common/service/http/service.h"
 #include "server/store/store.h"
 
-_Static_assert(SEARCHES_RUNNING_MAX + SEARCHES_BUILDING_MAX < READERS_MAX,
-               "concurrent searches must not use up all of the store's database connections for reading");
-_Static_assert(READERS_MAX + 2 * SEARCHES_WAITING_MAX < SERVICE_REQUESTS_MAX, "and threads");
+static_assert(SEARCHES_RUNNING_MAX + SEARCHES_BUILDING_MAX < READERS_MAX,
+              "concurrent searches must not use up all of the store's database connections for reading");
+static_assert(READERS_MAX + 2 * SEARCHES_WAITING_MAX < SERVICE_REQUESTS_MAX, "and threads");
 
 void search_queue_init(struct search_queue *queue, int running_max, int64_t burst_ms)
 {

@@ -9,7 +9,6 @@
 #define SERVER_API_SEARCH_QUEUE_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/queue.h>
 

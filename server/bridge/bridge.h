@@ -3,7 +3,6 @@
 #define SERVER_BRIDGE_BRIDGE_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 #include "common/base/buffer.h"
 #include "common/service/json/json_value.h"

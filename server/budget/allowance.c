@@ -15,7 +15,7 @@ static pthread_cond_t released = PTHREAD_COND_INITIALIZER;
 static size_t common_bytes;
 static bool has_large_work;
 
-static _Thread_local struct allowance {
+static thread_local struct allowance {
     size_t bytes, common_bytes; /* all that was taken; its part of the common third */
     bool is_large, is_exceeded;
 } own;

@@ -9,7 +9,6 @@
 #ifndef SERVER_BUDGET_ALLOWANCE_H
 #define SERVER_BUDGET_ALLOWANCE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The most that one thread can take. */

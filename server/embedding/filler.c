@@ -18,9 +18,9 @@
 #define BATCH_NOTES_USUAL 16
 #define CALL_TIMEOUT_MS 20000
 #define QUICK_CALL_MS 1000 /* the queries of searches may have to wait behind a call */
-_Static_assert(BATCH_NOTES_MAX <= CHANGES_MAX && CALL_TIMEOUT_MS < TURN_S * 1000,
-               "a batch must fit in one transaction, and a call to the model must time out before this "
-               "server's exclusive right to embed notes expires");
+static_assert(BATCH_NOTES_MAX <= CHANGES_MAX && CALL_TIMEOUT_MS < TURN_S * 1000,
+              "a batch must fit in one transaction, and a call to the model must time out before this "
+              "server's exclusive right to embed notes expires");
 
 #define SWEEP_PAUSE_MS 2
 #define TURN_PAUSE_MS 1000

@@ -17,10 +17,10 @@
 #define OPERATIONS_MAX 128 /* its default for --max-txn-ops */
 /* A transaction within another may have as many operations as the outer one leaves. */
 #define NESTED_DELETIONS 20
-_Static_assert(2 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_DELETIONS + NESTED_DELETIONS <=
-                   OPERATIONS_MAX,
-               "etcd's limit on operations per transaction must allow for the head key, the receipt key, "
-               "all note changes, and the deletions of their embeddings");
+static_assert(2 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_DELETIONS + NESTED_DELETIONS <=
+                  OPERATIONS_MAX,
+              "etcd's limit on operations per transaction must allow for the head key, the receipt key, "
+              "all note changes, and the deletions of their embeddings");
 
 #define ATTEMPTS_MAX 20 /* from the third on, another client has created or deleted one of the notes since the last */
 

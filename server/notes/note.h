@@ -2,7 +2,6 @@
 #ifndef SERVER_NOTES_NOTE_H
 #define SERVER_NOTES_NOTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

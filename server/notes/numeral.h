@@ -2,7 +2,6 @@
 #ifndef SERVER_NOTES_NUMERAL_H
 #define SERVER_NOTES_NUMERAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define NUMERAL_BYTES_MAX 100 /* a longer one is only a text */

@@ -8,7 +8,6 @@
 #ifndef SERVER_NOTES_PLACE_H
 #define SERVER_NOTES_PLACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "server/notes/note.h"

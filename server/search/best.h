@@ -3,7 +3,6 @@
 #define SERVER_SEARCH_BEST_H
 
 #include <math.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -21,7 +21,7 @@ struct lookup {
     struct posting_list lists[]; /* for each stem, by part */
 };
 
-_Static_assert(LANGUAGES < 32, "a 32-bit mask must have one bit for each supported language");
+static_assert(LANGUAGES < 32, "a 32-bit mask must have one bit for each supported language");
 
 /* A bit for each `enum capitals` with which a word is the one that is asked for. */
 static unsigned fitting_capitals(const struct term *term)

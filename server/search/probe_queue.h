@@ -6,7 +6,6 @@
 #ifndef SERVER_SEARCH_PROBE_QUEUE_H
 #define SERVER_SEARCH_PROBE_QUEUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/param.h>

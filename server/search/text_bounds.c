@@ -39,7 +39,7 @@ struct word_state {
 struct window {
     uint32_t first, count; /* of its positions, in whole blocks */
     int most;              /* no sum is higher */
-    _Alignas(64) int16_t sums[MARGIN + WINDOW_NOTES + MARGIN];
+    alignas(64) int16_t sums[MARGIN + WINDOW_NOTES + MARGIN];
     uint64_t hits[WINDOW_WORDS], complete[WINDOW_WORDS], tagged[WINDOW_WORDS];
 };
 
@@ -175,7 +175,7 @@ static void lend_listed(struct bounding *bounding, const struct word_state *stat
     const struct match *items = state->word->in_texts.items;
     const struct pattern *patterns = bounding->patterns[word_reach(state->word) > CONTEXT_NOTES];
     /* Matches ascend, so only the last span's offers matter. Two rows take turns, each with zeros behind its span. */
-    _Alignas(64) int16_t offers[2][2 * SPAN] = { 0 };
+    alignas(64) int16_t offers[2][2 * SPAN] = { 0 };
     for (size_t last_begin = 0; at < end; at++) {
         size_t passage = items[at].position + MARGIN - PASSAGE_NOTES - window->first;
         size_t lane = passage % LANES, begin = passage - lane;
@@ -227,7 +227,7 @@ static void add_steps(struct bounding *bounding, const uint64_t *some, const uin
 /* The notes up to CONTEXT_NOTES away from those of a bitmap, for one of its words. */
 static inline uint64_t context_of(uint64_t before, uint64_t bits, uint64_t behind)
 {
-    _Static_assert(CONTEXT_NOTES == 2, "the bit shifts below are written for CONTEXT_NOTES == 2");
+    static_assert(CONTEXT_NOTES == 2, "the bit shifts below are written for CONTEXT_NOTES == 2");
     return bits << 1 | before >> 63 | bits << 2 | before >> 62 | bits >> 1 | behind << 63 | bits >> 2 | behind << 62;
 }
 

@@ -12,8 +12,8 @@
 #define INLINE __attribute__((always_inline)) static inline
 #define LANES 16
 
-_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
-               "the CPU must be little-endian, because parts of a bitmap's words are read separately");
+static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
+              "the CPU must be little-endian, because parts of a bitmap's words are read separately");
 
 /* The bits that the mask has, moved together: by a step for each of them, or for each gap if these are fewer. */
 static inline uint64_t extract_plain(uint64_t bits, uint64_t mask)

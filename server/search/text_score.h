@@ -151,7 +151,7 @@ void text_score_batch(const struct text_query *query, struct ceiling *ceiling, c
 
 #define WINDOW_NOTES (64 * WINDOW_WORDS)
 #define WINDOW_BLOCKS (WINDOW_NOTES / BLOCK_NOTES)
-_Static_assert(WINDOW_BLOCKS == 64, "a window's peaks are searched at once");
+static_assert(WINDOW_BLOCKS == 64, "a window's peaks are searched at once");
 
 /* A hit's score is at most `slack` plus its level times `unit`. Writing the levels out of the cache takes longer than
  * adding them up, so only their ratings are kept. */

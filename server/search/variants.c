@@ -17,8 +17,8 @@
 #define HEAD_LETTERS_MIN 6 /* of the root of a word in ASCII, which may as well be English */
 #define STEMS_REQUIRED_MAX 32
 
-_Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN,
-               "the shortest word prefix that a search uses must be long enough for the index to look it up");
+static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN,
+              "the shortest word prefix that a search uses must be long enough for the index to look it up");
 
 static const enum section_kind word_sections[] = { SECTION_WORDS, SECTION_TAG_WORDS };
 

@@ -82,7 +82,7 @@ void database_close(struct database *database)
 static sqlite3_stmt *prepare(struct database *database, const char *sql)
 {
     for (size_t tried = 0; tried < STATEMENT_SLOTS; tried++) {
-        __auto_type slot = &database->prepared[((uintptr_t)sql + tried) % STATEMENT_SLOTS];
+        auto slot = &database->prepared[((uintptr_t)sql + tried) % STATEMENT_SLOTS];
         if (slot->sql == sql) {
             sqlite3_reset(slot->statement);
             return slot->statement;

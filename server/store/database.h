@@ -7,7 +7,6 @@
 #define SERVER_STORE_DATABASE_H
 
 #include <sqlite3.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

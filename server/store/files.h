@@ -3,7 +3,6 @@
 #define SERVER_STORE_FILES_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "server/store/inside.h"

@@ -1,6 +1,8 @@
 /* grid.c - keys for boxes and periods, see select.h */
 #include "server/store/select.h"
 
+#include <stdckdint.h>
+
 #include "common/base/array.h"
 
 #define AXIS_BITS 28 /* a step is 15 cm at the equator */
@@ -113,5 +115,5 @@ int period_level(const struct period *period)
 int64_t period_earliest_us(const struct period *period, int level)
 {
     int64_t earliest_us;
-    return __builtin_sub_overflow(period->begins_us, largest_size(level), &earliest_us) ? INT64_MIN : earliest_us;
+    return ckd_sub(&earliest_us, period->begins_us, largest_size(level)) ? INT64_MIN : earliest_us;
 }

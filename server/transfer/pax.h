@@ -30,7 +30,7 @@ struct pax_header {
     char name[100], mode[8], user[8], group[8], size[12], time[12], checksum[8], kind, link[100], magic[8];
     char user_name[32], group_name[32], major[8], minor[8], prefix[155], padding[12];
 };
-_Static_assert(sizeof(struct pax_header) == PAX_BLOCK_BYTES, "a header is one block");
+static_assert(sizeof(struct pax_header) == PAX_BLOCK_BYTES, "a header is one block");
 
 struct pax_member {
     const char *name; /* as in the archive, but without "./" before it and "/" behind it */

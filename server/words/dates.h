@@ -2,7 +2,6 @@
 #ifndef SERVER_WORDS_DATES_H
 #define SERVER_WORDS_DATES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SERVER_WORDS_KEY_H
 #define SERVER_WORDS_KEY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

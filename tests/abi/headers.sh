@@ -1,5 +1,5 @@
 #!/bin/sh
-# headers.sh - each installed header compiles alone, twice, as C and as C++, with the strictest warnings
+# headers.sh - each installed header compiles alone, twice, as C and as C++, in an earlier and the current standard, with the strictest warnings
 . "$srcdir/tests/assert.sh"
 set -u
 work=$test_dir
@@ -14,9 +14,11 @@ for header in "$srcdir"/include/memories/*.h "$srcdir"/include/memories/kit/*.h 
     name=${header##*/include/}
     printf '#include <%s>\n#include <%s>\nint memories_test_nothing;\n' "$name" "$name" > "$work/alone.c"
     cp "$work/alone.c" "$work/alone.cc"
-    # shellcheck disable=SC2086 # words on purpose
-    ${CC:-cc} -std=c17 -Wstrict-prototypes $flags -c -o "$work/alone.o" "$work/alone.c"
-    # shellcheck disable=SC2086
-    [ -z "$has_cxx" ] || ${CXX:-c++} -std=c++17 -Wold-style-cast $flags -c -o "$work/alone.o" "$work/alone.cc"
+    for year in 17 23; do
+        # shellcheck disable=SC2086 # words on purpose
+        ${CC:-cc} -std=c$year -Wstrict-prototypes $flags -c -o "$work/alone.o" "$work/alone.c"
+        # shellcheck disable=SC2086
+        [ -z "$has_cxx" ] || ${CXX:-c++} -std=c++$year -Wold-style-cast $flags -c -o "$work/alone.o" "$work/alone.cc"
+    done
     echo "$name"
 done

@@ -1,4 +1,4 @@
-# Fuzz targets. `make check` replays their corpora; configured with --enable-fuzzing CC=clang, `make fuzz` builds them with
+# Fuzz targets. `make check` replays their corpora; configured with --enable-fuzzing CC=clang-22, `make fuzz` builds them with
 # libFuzzer (and nothing else: plugins can't be linked with clang's sanitizers and -z defs):
 #   tests/fuzz/fuzz_config -max_total_time=300 NEW_INPUTS ../tests/fuzz/corpus-config
 # A new target NAME: fuzz_NAME.c, corpus-NAME/ and the lines below with its name.

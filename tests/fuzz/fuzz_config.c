@@ -3,7 +3,6 @@
  *
  * What is accepted must also survive being checked and printed. UTF-16, which is full of NULs, has no override.
  */
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

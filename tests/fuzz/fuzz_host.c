@@ -8,7 +8,7 @@
 
 struct block {
     struct block *next;
-    _Alignas(max_align_t) char bytes[];
+    alignas(max_align_t) char bytes[];
 };
 
 static void *allocate(struct memories_call *call, size_t bytes)

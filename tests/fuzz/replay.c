@@ -4,7 +4,6 @@
  * CORPUS is the directory below tests/fuzz/; files named as arguments are run instead.
  */
 #include <dirent.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

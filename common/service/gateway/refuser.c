@@ -5,7 +5,6 @@
 #include <nettle/base16.h>
 #include <poll.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/socket.h>
 

@@ -6,7 +6,6 @@
 #ifndef COMMON_SERVICE_HTTP_REQUEST_H
 #define COMMON_SERVICE_HTTP_REQUEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/arena.h"

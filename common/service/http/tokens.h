@@ -2,7 +2,6 @@
 #ifndef COMMON_SERVICE_HTTP_TOKENS_H
 #define COMMON_SERVICE_HTTP_TOKENS_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "common/service/http/request.h"

@@ -2,7 +2,6 @@
 #ifndef COMMON_SERVICE_JSON_DECIMAL_H
 #define COMMON_SERVICE_JSON_DECIMAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -13,7 +13,6 @@
 #ifndef COMMON_SERVICE_JSON_JSON_READER_H
 #define COMMON_SERVICE_JSON_JSON_READER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

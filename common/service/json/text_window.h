@@ -6,7 +6,6 @@
 #ifndef COMMON_SERVICE_JSON_TEXT_WINDOW_H
 #define COMMON_SERVICE_JSON_TEXT_WINDOW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/base/buffer.h"

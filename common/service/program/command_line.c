@@ -16,7 +16,7 @@
 /* What getopt_long returns: beyond its own signs, which are characters. */
 enum { FOUND_HELP = 256, FOUND_VERSION, FOUND_RULE };
 
-__attribute__((noreturn)) static void point_to_help(void)
+[[noreturn]] static void point_to_help(void)
 {
     fprintf(stderr, "Try '%s --help'.\n", program_invocation_short_name);
     exit(EXIT_USAGE);

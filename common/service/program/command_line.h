@@ -2,7 +2,6 @@
 #ifndef COMMON_SERVICE_PROGRAM_COMMAND_LINE_H
 #define COMMON_SERVICE_PROGRAM_COMMAND_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define OPTION_VALUES_MAX 32

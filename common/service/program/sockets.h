@@ -2,8 +2,6 @@
 #ifndef COMMON_SERVICE_PROGRAM_SOCKETS_H
 #define COMMON_SERVICE_PROGRAM_SOCKETS_H
 
-#include <stdbool.h>
-
 #include "common/service/support/problem.h"
 
 /* Whether this is an IP address. The others take only such. */

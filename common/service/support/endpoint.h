@@ -2,8 +2,6 @@
 #ifndef COMMON_SERVICE_SUPPORT_ENDPOINT_H
 #define COMMON_SERVICE_SUPPORT_ENDPOINT_H
 
-#include <stdbool.h>
-
 #include "common/service/support/problem.h"
 
 struct endpoint {

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -109,7 +108,7 @@ static void sort(struct log_merge *merge)
 static size_t record_bytes(const struct record *record)
 {
     size_t bytes = sizeof *record + record->node_bytes + record->log_bytes + record->text_bytes;
-    return (bytes + _Alignof(struct record) - 1) / _Alignof(struct record) * _Alignof(struct record);
+    return (bytes + alignof(struct record) - 1) / alignof(struct record) * alignof(struct record);
 }
 
 /* ---- The file ---- */
@@ -328,7 +327,7 @@ int log_merge_add(struct log_merge *merge, int64_t time_ms, const char *node, co
     char *at = merge->bytes + merge->length;
     merge->places[merge->count++] = (struct place){ time_ms, merge->length };
     merge->length += record_bytes(&record);
-    memset(merge->bytes + merge->length - _Alignof(struct record), 0, _Alignof(struct record));
+    memset(merge->bytes + merge->length - alignof(struct record), 0, alignof(struct record));
     at = mempcpy(at, &record, sizeof record);
     at = mempcpy(at, node, record.node_bytes);
     at = mempcpy(at, log, record.log_bytes);

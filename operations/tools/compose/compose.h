@@ -12,7 +12,6 @@
 #ifndef OPERATIONS_TOOLS_COMPOSE_COMPOSE_H
 #define OPERATIONS_TOOLS_COMPOSE_COMPOSE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/buffer.h"

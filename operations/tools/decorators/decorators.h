@@ -3,7 +3,6 @@
 #define OPERATIONS_TOOLS_DECORATORS_DECORATORS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

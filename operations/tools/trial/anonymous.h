@@ -10,7 +10,6 @@
 #define OPERATIONS_TOOLS_TRIAL_ANONYMOUS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* What a text is, and so which of its words are replaced besides those with a form. */

@@ -1,7 +1,6 @@
 /* shell_line.c - reads a line for sh far enough to do without the shell, see workload.h */
 #include "plugins/common/workload/workload.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -9,7 +9,6 @@
 #ifndef LOCAL_CLAIMS_H
 #define LOCAL_CLAIMS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "plugins/providers/local/problem.h"

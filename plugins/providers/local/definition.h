@@ -10,7 +10,6 @@
 #define LOCAL_DEFINITION_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/local.h"

@@ -22,7 +22,6 @@
 #define LOCAL_FABRIC_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "plugins/providers/local/local.h"

@@ -5,7 +5,6 @@
 #define LOCAL_FILES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -8,7 +8,6 @@
 #ifndef LOCAL_LINE_TIMES_H
 #define LOCAL_LINE_TIMES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

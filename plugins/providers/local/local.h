@@ -18,7 +18,6 @@
 #define LOCAL_LOCAL_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/plugin.h>
 

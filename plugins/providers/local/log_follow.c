@@ -143,7 +143,7 @@ static void handle_event(struct watching *watching, const struct inotify_event *
 
 static void handle_events(struct watching *watching)
 {
-    _Alignas(struct inotify_event) char buffer[16384];
+    alignas(struct inotify_event) char buffer[16384];
     ssize_t got = read(watching->inotify, buffer, sizeof buffer);
     for (char *at = buffer; got > 0 && at < buffer + got && !watching->reader->stopped;) {
         const struct inotify_event *event = (const struct inotify_event *)at;

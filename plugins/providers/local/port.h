@@ -2,7 +2,6 @@
 #ifndef LOCAL_PORT_H
 #define LOCAL_PORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

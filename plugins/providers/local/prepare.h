@@ -3,7 +3,6 @@
 #define LOCAL_PREPARE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/providers/local/local.h"
 

@@ -9,7 +9,6 @@
 #define LOCAL_ROOTLESS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/providers/local/local.h"
 

@@ -18,7 +18,6 @@
 #define PLUGINS_TOPOLOGIES_SWARMED_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

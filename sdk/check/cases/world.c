@@ -68,7 +68,7 @@ void case_life(struct check *check)
 /* ---- names ------------------------------------------------------------------------------------------------------- */
 
 #define LONG_NAME(end) "a-node-whose-name-is-as-long-as-a-spec-allows-and-ends-with-no" end
-_Static_assert(sizeof LONG_NAME("1") == 64, "LONG_NAME must be as long as the longest name of a node");
+static_assert(sizeof LONG_NAME("1") == 64, "LONG_NAME must be as long as the longest name of a node");
 
 static void live_side_by_side(struct check *check, const char *id, const char *other_id)
 {

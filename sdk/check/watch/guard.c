@@ -3,7 +3,6 @@
 
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -21,7 +20,7 @@ struct piece {
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct piece *_Atomic pieces; /* the list only grows, because the signal handler reads it without the lock */
 static int report = -1;
-static _Thread_local const char *current_slot;
+static thread_local const char *current_slot;
 static const char *awaited;
 
 void *guard_new(size_t bytes, size_t align, const char *what)

@@ -81,7 +81,7 @@ static const struct memories_operation *const *lend_operations(const struct memo
 int32_t lend_and_pass(const struct decorator *decorator, const struct invocation *invocation,
                       struct memories_call *call)
 {
-    struct memories_call *lent = guard_new(sizeof *lent, _Alignof(struct memories_call), "its struct memories_call");
+    struct memories_call *lent = guard_new(sizeof *lent, alignof(struct memories_call), "its struct memories_call");
     struct invocation copy = *invocation;
     if (!lent)
         return MEMORIES_NO_MEMORY;

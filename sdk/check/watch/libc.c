@@ -19,7 +19,7 @@
 #include "sdk/check/watch/watch.h"
 
 #define EXPORTED __attribute__((visibility("default")))
-#define REAL(function) (__extension__(__typeof__(&function)) dlsym(RTLD_NEXT, #function))
+#define REAL(function) (__extension__(typeof(&function)) dlsym(RTLD_NEXT, #function))
 
 /* Rounded up. NULL: for ever. */
 static int64_t ms_of(const struct timespec *span)

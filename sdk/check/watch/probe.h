@@ -8,7 +8,6 @@
 
 #include <json-c/json.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

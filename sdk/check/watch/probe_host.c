@@ -106,7 +106,7 @@ static void *probe_allocate(struct memories_call *call, size_t bytes)
         return NULL;
     if (!probe.lend)
         return core_host->allocate(call, bytes);
-    return lend(call, guard_new(bytes ? bytes : 1, _Alignof(max_align_t), "memory from host->allocate"));
+    return lend(call, guard_new(bytes ? bytes : 1, alignof(max_align_t), "memory from host->allocate"));
 }
 
 static void probe_log(struct memories_call *call, int32_t level, const char *text)

@@ -3,7 +3,6 @@
 #define SDK_CHECK_WATCH_PROBE_HOST_H
 
 #include <memories/plugin.h>
-#include <stdbool.h>
 
 /* Call it once, before the other functions. */
 void probe_host_init(void);

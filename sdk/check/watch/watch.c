@@ -28,7 +28,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* for the next line */
 static json_object *needles, *known_secrets, *reported;
 
 /* The slot in which this thread is. */
-static _Thread_local struct visit {
+static thread_local struct visit {
     const struct memories_call *call; /* NULL: none */
     bool host_works;
     bool follows;   /* logs with "follow", the one call that may wait */

@@ -9,7 +9,6 @@
 #define SDK_KIT_ETCD_GRPC_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef SERVER_INDEX_FOLDER_H
 #define SERVER_INDEX_FOLDER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

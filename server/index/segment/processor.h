@@ -2,7 +2,6 @@
 #ifndef SERVER_INDEX_PROCESSOR_H
 #define SERVER_INDEX_PROCESSOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

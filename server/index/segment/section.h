@@ -9,7 +9,6 @@
 #define SERVER_INDEX_SECTION_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

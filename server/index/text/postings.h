@@ -39,7 +39,7 @@ struct key dictionary_key(const struct dictionary *dictionary, uint32_t number);
 
 #define PAYLOAD_BITS 14
 #define PAYLOAD_MASK ((1u << PAYLOAD_BITS) - 1)
-_Static_assert(SEGMENT_NOTES_MAX - 1 <= UINT32_MAX >> PAYLOAD_BITS, "a posting can hold any slot");
+static_assert(SEGMENT_NOTES_MAX - 1 <= UINT32_MAX >> PAYLOAD_BITS, "a posting can hold any slot");
 
 static inline uint32_t posting_of(uint32_t slot, uint32_t payload)
 {

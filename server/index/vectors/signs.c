@@ -14,7 +14,7 @@
 #define QUERY_STEPS_MAX 15 /* four of them fit into an entry of a table, and those of all numbers into 16 bits */
 #define ROWS_AHEAD 24      /* are fetched into the cache */
 
-_Static_assert(QUERY_STEPS_MAX < 1 << SIZE_DIGITS, "SIZE_DIGITS bits must be able to represent QUERY_STEPS_MAX");
+static_assert(QUERY_STEPS_MAX < 1 << SIZE_DIGITS, "SIZE_DIGITS bits must be able to represent QUERY_STEPS_MAX");
 
 /* SSE2 can't shift each number by another count. */
 #define FOUR_BITS(first) 1u << (first), 2u << (first), 4u << (first), 8u << (first)

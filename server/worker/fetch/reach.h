@@ -3,7 +3,6 @@
 #define SERVER_WORKER_FETCH_REACH_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

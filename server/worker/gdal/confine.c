@@ -11,7 +11,7 @@
 #include "common/base/cleanup.h"
 
 static char **closed_prefixes; /* GDAL keeps pointers to them */
-static _Thread_local bool has_refused_link;
+static thread_local bool has_refused_link;
 
 static bool begins_with_one_of(const char *text, const char *const *beginnings)
 {

@@ -7,7 +7,6 @@
 #define SERVER_WORKER_GDAL_DATASET_H
 
 #include <gdal.h>
-#include <stdbool.h>
 
 #include "common/service/support/problem.h"
 #include "server/worker/gdal/remote_file.h"

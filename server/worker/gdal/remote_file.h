@@ -7,7 +7,6 @@
 #define SERVER_WORKER_GDAL_REMOTE_FILE_H
 
 #include <gdal.h>
-#include <stdbool.h>
 
 #include "common/base/buffer.h"
 #include "server/worker/fetch/reach.h"

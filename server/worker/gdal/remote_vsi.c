@@ -13,7 +13,7 @@ struct handle {
     vsi_l_offset position;
 };
 
-static _Thread_local struct remote_file *offered;
+static thread_local struct remote_file *offered;
 
 static void *open_handle(void *data, const char *name, const char *access)
 {

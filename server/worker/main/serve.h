@@ -2,8 +2,6 @@
 #ifndef SERVER_WORKER_MAIN_SERVE_H
 #define SERVER_WORKER_MAIN_SERVE_H
 
-#include <stdbool.h>
-
 #include "common/service/support/problem.h"
 
 /* ---- options.c: the command line of memories-worker ---- */

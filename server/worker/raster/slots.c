@@ -1,8 +1,6 @@
 /* slots.c - a semaphore with a queue, see slots.h */
 #include "server/worker/raster/slots.h"
 
-#include <stdbool.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"

@@ -3,7 +3,6 @@
 #define SERVER_WORKER_STAC_RECIPE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "server/worker/raster/raster.h"
 

@@ -19,10 +19,14 @@ endpoint http://'
     equal "$out" '[]'
 }
 
-# shellcheck disable=SC2046,SC2086 # words on purpose
-${CXX:-c++} ${SANITIZE:-} -std=c++17 -Wall -Wextra -Wpedantic -Wold-style-cast -Wconversion -Werror \
-    "$srcdir/examples/deploy.cpp" $(pkg-config --cflags --libs memories-core) -o "$test_dir/deploy-cpp"
-try "$test_dir/deploy-cpp"
+if echo '#include <print>' | ${CXX:-c++} -std=c++23 -x c++ -E - >/dev/null 2>&1; then
+    # shellcheck disable=SC2046,SC2086 # words on purpose
+    ${CXX:-c++} ${SANITIZE:-} -std=c++23 -Wall -Wextra -Wpedantic -Wold-style-cast -Wconversion -Werror \
+        "$srcdir/examples/deploy.cpp" $(pkg-config --cflags --libs memories-core) -o "$test_dir/deploy-cpp"
+    try "$test_dir/deploy-cpp"
+else
+    skip_part "the C++ compiler lacks the library of C++23: install GCC 16"
+fi
 
 command -v go >/dev/null || skip "Go: go is not installed (apt-get install golang-go)"
 # Nothing is fetched, and nothing kept.

@@ -1,10 +1,10 @@
 #!/bin/sh
 # kernels_arm64.sh - the kernels for NEON under qemu-user, on a CPU with SDOT and on one without
 . "${srcdir:-.}/tests/env.sh"
-compiler=$(command -v aarch64-linux-gnu-gcc) || skip "gcc-aarch64-linux-gnu is not installed"
+for program in clang-22 aarch64-linux-gnu-gcc; do command -v $program >/dev/null || skip "$program is not installed"; done
 emulator=$(command -v qemu-aarch64-static || command -v qemu-aarch64) || skip "qemu-user-static is not installed"
 
-"$compiler" -O2 -Wall -Wextra -Werror -static -I"$srcdir" -o "$test_dir/test_kernels" \
+clang-22 --target=aarch64-linux-gnu -std=gnu23 -O2 -Wall -Wextra -Werror -static -I"$srcdir" -o "$test_dir/test_kernels" \
     "$srcdir/tests/unit/server/index/test_kernels.c" "$srcdir/server/index/vectors/kernels.c"
 
 expect 0 "$emulator" -cpu max "$test_dir/test_kernels"

@@ -8,7 +8,6 @@
 
 #include <check.h>
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/memories.h>
 

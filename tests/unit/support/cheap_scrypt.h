@@ -11,7 +11,7 @@
 int EVP_PBE_scrypt(const char *passphrase, size_t length, const unsigned char *salt, size_t salt_bytes, uint64_t n,
                    uint64_t r, uint64_t p, uint64_t bytes_max, unsigned char *key, size_t key_bytes)
 {
-    __typeof__(EVP_PBE_scrypt) *real = dlsym(RTLD_NEXT, "EVP_PBE_scrypt");
+    typeof(EVP_PBE_scrypt) *real = dlsym(RTLD_NEXT, "EVP_PBE_scrypt");
     return real(passphrase, length, salt, salt_bytes, n / 1024, r, p, bytes_max, key, key_bytes);
 }
 

@@ -8,7 +8,6 @@
 #define TESTS_UNIT_CLOUD_FIXTURE_H
 
 #include <check.h>
-#include <stdbool.h>
 
 #include "sdk/kit/plugin.h"
 #include "tests/unit/support/fake_host.h"

@@ -12,7 +12,7 @@
 
 struct block {
     struct block *next;
-    _Alignas(max_align_t) unsigned char bytes[];
+    alignas(max_align_t) unsigned char bytes[];
 };
 
 struct lines {

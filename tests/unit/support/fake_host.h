@@ -13,7 +13,6 @@
 #define TESTS_UNIT_FAKE_HOST_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/plugin.h>

@@ -2,7 +2,6 @@
 #ifndef TESTS_UNIT_SUPPORT_SKIP_H
 #define TESTS_UNIT_SUPPORT_SKIP_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Nothing of the program can run. Returns the exit code for that. */

@@ -2,7 +2,6 @@
 #ifndef PLUGINS_COMMON_CLOUD_FORMATS_H
 #define PLUGINS_COMMON_CLOUD_FORMATS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #ifndef PLUGINS_COMMON_CLOUD_REASON_H
 #define PLUGINS_COMMON_CLOUD_REASON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

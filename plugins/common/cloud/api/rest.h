@@ -8,7 +8,6 @@
 #define PLUGINS_COMMON_CLOUD_REST_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/common/cloud/api/reason.h"
 #include "sdk/kit/plugin.h"

@@ -3,7 +3,6 @@
 #define PLUGINS_COMMON_CLOUD_URL_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

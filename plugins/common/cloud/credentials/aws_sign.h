@@ -7,7 +7,6 @@
 #ifndef PLUGINS_COMMON_CLOUD_AWS_SIGN_H
 #define PLUGINS_COMMON_CLOUD_AWS_SIGN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

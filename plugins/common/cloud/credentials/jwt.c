@@ -3,7 +3,6 @@
 
 #include <openssl/evp.h>
 #include <openssl/rsa.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

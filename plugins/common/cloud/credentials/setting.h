@@ -3,7 +3,6 @@
 #define PLUGINS_COMMON_CLOUD_SETTING_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <memories/plugin.h>

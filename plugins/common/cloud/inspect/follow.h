@@ -9,7 +9,6 @@
 #define PLUGINS_COMMON_CLOUD_FOLLOW_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "common/base/buffer.h"
 #include "sdk/kit/plugin.h"

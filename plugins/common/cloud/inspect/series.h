@@ -8,7 +8,6 @@
 #define PLUGINS_COMMON_CLOUD_SERIES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "sdk/kit/plugin.h"
 

@@ -5,7 +5,7 @@
 
 #include "common/base/json.h"
 
-/* A pointer to a struct also points to its first member (C17, 6.7.2.1). */
+/* A pointer to a struct also points to its first member (C23, 6.7.3.2). */
 const char *kind_type(const struct kind *kind)
 {
     return *(const char *const *)(const void *)kind;

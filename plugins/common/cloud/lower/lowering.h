@@ -7,7 +7,6 @@
 #define PLUGINS_COMMON_CLOUD_LOWERING_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "plugins/common/cloud/lower/resources.h"

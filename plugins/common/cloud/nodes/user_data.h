@@ -8,7 +8,6 @@
 #define PLUGINS_COMMON_CLOUD_USER_DATA_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "plugins/common/cloud/lower/resources.h"

@@ -17,7 +17,6 @@
 #ifndef PLUGINS_COMMON_CLOUD_DOUBT_H
 #define PLUGINS_COMMON_CLOUD_DOUBT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The interval at which an object in doubt is looked for. */

@@ -1,7 +1,6 @@
 /* public_key.c - reads a public key of ssh, see logins.h */
 #include "plugins/common/cloud/prepare/logins.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -2,8 +2,6 @@
 #ifndef PLUGINS_COMMON_CLOUD_SYSTEMS_H
 #define PLUGINS_COMMON_CLOUD_SYSTEMS_H
 
-#include <stdbool.h>
-
 #include <memories/plugin.h>
 
 /* For these two, memories knows the vendors' images. */

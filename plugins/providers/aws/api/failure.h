@@ -2,7 +2,6 @@
 #ifndef AWS_FAILURE_H
 #define AWS_FAILURE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <memories/plugin.h>

@@ -7,7 +7,6 @@
 #define AWS_REQUEST_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "plugins/providers/aws/api/service.h"

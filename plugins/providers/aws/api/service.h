@@ -2,8 +2,6 @@
 #ifndef AWS_SERVICE_H
 #define AWS_SERVICE_H
 
-#include <stdbool.h>
-
 #include <memories/plugin.h>
 
 #include "plugins/providers/aws/credentials/settings.h"

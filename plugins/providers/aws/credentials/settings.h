@@ -7,7 +7,6 @@
 #define AWS_SETTINGS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/plugin.h>
 

@@ -9,7 +9,6 @@
 #define AZURE_FAILURE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/plugin.h>
 

@@ -3,7 +3,6 @@
 #define AZURE_SERVICE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/plugin.h>
 

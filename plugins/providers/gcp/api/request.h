@@ -7,7 +7,6 @@
 #define GCP_REQUEST_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include <memories/plugin.h>
 

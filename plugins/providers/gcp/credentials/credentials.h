@@ -14,7 +14,6 @@
 #define GCP_CREDENTIALS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/common/cloud/credentials/token.h"

@@ -8,7 +8,6 @@
 #define GCP_CREDENTIAL_SOURCES_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/gcp/credentials/credentials.h"

@@ -25,7 +25,6 @@
 #define GCP_PREPARE_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,7 +12,6 @@
 #define LOCAL_BALANCER_CONFIGURATION_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/providers/local/problem.h"
 

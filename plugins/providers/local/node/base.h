@@ -2,7 +2,6 @@
 #ifndef LOCAL_NODE_BASE_H
 #define LOCAL_NODE_BASE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>

@@ -12,7 +12,6 @@
 #ifndef LOCAL_NODE_CGROUP_H
 #define LOCAL_NODE_CGROUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #define LOCAL_NODE_COMMANDS_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 
 /* `directory` is the node's; `commands` is an array, or NULL. Functions that write return 0, or -1 with errno. */
 

@@ -3,7 +3,6 @@
 #define LOCAL_NODE_DEFINITION_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

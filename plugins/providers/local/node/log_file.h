@@ -2,7 +2,6 @@
 #ifndef LOCAL_NODE_LOG_FILE_H
 #define LOCAL_NODE_LOG_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -26,7 +26,6 @@
 #define LOCAL_NODE_CLIENT_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef LOCAL_NODE_PROCESS_H
 #define LOCAL_NODE_PROCESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

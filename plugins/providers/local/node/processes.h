@@ -2,7 +2,6 @@
 #ifndef LOCAL_NODE_PROCESSES_H
 #define LOCAL_NODE_PROCESSES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

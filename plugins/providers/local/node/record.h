@@ -9,7 +9,6 @@
 #ifndef LOCAL_NODE_RECORD_H
 #define LOCAL_NODE_RECORD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 #ifndef LOCAL_NODE_SERVICE_H
 #define LOCAL_NODE_SERVICE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

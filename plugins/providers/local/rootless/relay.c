@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <json-c/json.h>
 #include <netinet/tcp.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>

@@ -2,7 +2,6 @@
 #ifndef LOCAL_ROOTLESS_SUBID_H
 #define LOCAL_ROOTLESS_SUBID_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <sys/types.h>

@@ -21,7 +21,7 @@
 struct header {
     char name[100], mode[8], user[8], group[8], size[12], time[12], checksum[8], kind, link[100], magic[8], rest[247];
 };
-_Static_assert(sizeof(struct header) == TAR_BLOCK_BYTES, "a header is one block");
+static_assert(sizeof(struct header) == TAR_BLOCK_BYTES, "a header is one block");
 
 /* One of `bytes`, `path` and `inner` is set. */
 struct tar_piece {

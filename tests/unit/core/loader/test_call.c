@@ -371,7 +371,7 @@ static int32_t uses_memory(struct memories_call *call, const char *request)
 {
     for (size_t bytes = 0; bytes < 5000; bytes += 17) {
         unsigned char *memory = host->allocate(call, bytes);
-        if (!memory || (uintptr_t)memory % _Alignof(max_align_t))
+        if (!memory || (uintptr_t)memory % alignof(max_align_t))
             return fail_with(call, MEMORIES_FAILED, "not aligned");
         for (size_t i = 0; i < bytes; i++)
             if (memory[i])

@@ -18,7 +18,7 @@ int EVP_PBE_scrypt(const char *passphrase, size_t length, const unsigned char *s
 {
     fake.scrypts++;
     if (fake.has_real_scrypt) {
-        __typeof__(EVP_PBE_scrypt) *real = dlsym(RTLD_NEXT, "EVP_PBE_scrypt");
+        typeof(EVP_PBE_scrypt) *real = dlsym(RTLD_NEXT, "EVP_PBE_scrypt");
         return real(passphrase, length, salt, salt_bytes, n, r, p, bytes_max, key, key_bytes);
     }
     return key_bytes == 32 && HMAC(EVP_sha256(), passphrase, (int)length, salt, salt_bytes, key, NULL);

@@ -56,8 +56,8 @@ int64_t real_now_ms(void) __asm__("__real_clock_now_ms");
 int64_t test_now_ms(void) __asm__("__wrap_clock_now_ms");
 int64_t real_boot_ms(void) __asm__("__real_clock_boot_ms");
 int64_t test_boot_ms(void) __asm__("__wrap_clock_boot_ms");
-__typeof__(place_send) real_send __asm__("__real_place_send");
-__typeof__(place_send) test_send __asm__("__wrap_place_send");
+typeof(place_send) real_send __asm__("__real_place_send");
+typeof(place_send) test_send __asm__("__wrap_place_send");
 
 int64_t test_now_ms(void)
 {
@@ -1081,7 +1081,7 @@ static void expect_status(memories_context *who, const char *status)
     api_expect(shown, error, status);
 }
 
-static void change(memories_context *who, __typeof__(memories_stop) *call, uint32_t flags, const char *status)
+static void change(memories_context *who, typeof(memories_stop) *call, uint32_t flags, const char *status)
 {
     memories_deployment *changed = call(who, "one", flags, &error);
     api_expect(changed, error, status);
@@ -1205,7 +1205,7 @@ START_TEST(a_deployment_is_pulled_from_the_cache_and_pushed_again)
 }
 END_TEST
 
-static void ann_works_from_the_cache(__typeof__(memories_stop) *call, const char *status)
+static void ann_works_from_the_cache(typeof(memories_stop) *call, const char *status)
 {
     refusal = MEMORIES_DENIED;
     change(ann, call, MEMORIES_FROM_CACHE, status);

@@ -16,7 +16,7 @@
 #include "tests/unit/server/index/world.h"
 #include "tests/unit/support/valgrind.h"
 
-#define WRAP(function) __typeof__(function) __real_##function, __wrap_##function
+#define WRAP(function) typeof(function) __real_##function, __wrap_##function
 WRAP(write_all);
 WRAP(folder_create);
 WRAP(folder_remove);

@@ -2,8 +2,6 @@
 #ifndef TESTS_UNIT_CURL_URL_H
 #define TESTS_UNIT_CURL_URL_H
 
-#include <stdbool.h>
-
 struct curl_place {
     bool is_https, has_user;
     char host[256]; /* in lower case */

@@ -8,7 +8,6 @@
 
 #include <check.h>
 #include <json-c/json.h>
-#include <stdbool.h>
 
 #include "plugins/providers/local/local.h"
 #include "tests/unit/support/fake_host.h"

@@ -1,6 +1,5 @@
 /* test_log_reader.c - following a local log that is rotated between two system calls of its reader */
 #include <check.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>

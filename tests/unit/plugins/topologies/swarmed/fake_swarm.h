@@ -14,7 +14,6 @@
 #define TESTS_UNIT_FAKE_SWARM_H
 
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "tests/unit/support/fake_host.h"

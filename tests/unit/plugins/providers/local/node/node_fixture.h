@@ -4,7 +4,6 @@
 
 #include <check.h>
 #include <json-c/json.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "plugins/providers/local/node/node_client.h"
