@@ -16,8 +16,6 @@
 
 #define TAIL_BYTES (256 << 10)
 #define LAST_LINES_BYTES 4095
-/* Many nodes may be queued for one lock. */
-#define LOCK_TIMEOUT_S 300
 
 /* Nothing that the provider reads is larger: node.json carries at most a node's bootstrap. */
 #define FILE_BYTES_MAX ((size_t)64 << 20)
@@ -127,13 +125,9 @@ int32_t local_file_write(const char *path, const char *content, size_t bytes, mo
 
 int32_t local_file_lock(int fd, const char *path, struct problem *problem)
 {
-    if (fd >= 0 && !flock_within(fd, LOCK_EX, LOCK_TIMEOUT_S * 1000))
+    if (fd >= 0 && !flock_within(fd, LOCK_EX, LOCAL_LOCK_TIMEOUT_S * 1000))
         return 0;
-    if (errno != EWOULDBLOCK)
-        return problem_set_errno(problem, errno, "can't lock %s", path);
-
-    problem_set(problem, MEMORIES_BUSY, FLOCK_BUSY_FORMAT, path, LOCK_TIMEOUT_S);
-    return problem_hint(problem, FLOCK_BUSY_HINT);
+    return problem_set_lock(problem, errno, path, LOCAL_LOCK_TIMEOUT_S);
 }
 
 json_object *local_json_read(const char *path, struct problem *problem)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/flock.h"
 #include "common/base/variadic.h"
 
 /* Text of other programs may end in line breaks, which no message should have. */
@@ -50,6 +51,16 @@ int32_t problem_set_errno(struct problem *problem, int number, const char *forma
     *problem = (struct problem){ .code = code_of_errno(number) };
     VARIADIC_WRITE(problem->message, PROBLEM_TEXT_BYTES, format);
     return problem_cause(problem, "%s", strerrordesc_np(number) ? strerrordesc_np(number) : "unknown error");
+}
+
+int32_t problem_set_lock(struct problem *problem, int number, const char *path, int timeout_s)
+{
+    if (number != EWOULDBLOCK)
+        return problem_set_errno(problem, number, "can't lock %s", path);
+
+    problem_set(problem, MEMORIES_BUSY, FLOCK_BUSY_FORMAT, path, timeout_s);
+    problem_hint(problem, FLOCK_BUSY_HINT);
+    return MEMORIES_BUSY;
 }
 
 int32_t problem_no_memory(struct problem *problem)

@@ -20,6 +20,9 @@ struct problem {
     char hint[PROBLEM_TEXT_BYTES];
 };
 
+/* How long the provider waits for any lock. Many nodes may be queued for one. */
+#define LOCAL_LOCK_TIMEOUT_S 300
+
 #define PROBLEM_PRINTF __attribute__((format(printf, 2, 3)))
 
 /* Starts a new problem; returns `code`. */
@@ -28,6 +31,8 @@ int32_t problem_set(struct problem *problem, int32_t code, const char *format, .
 /* The same for a failed system call: the cause and the code come from `number` (an errno value). */
 int32_t problem_set_errno(struct problem *problem, int number, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* The same for a lock on `path`. EWOULDBLOCK means that the wait for it has ended after `timeout_s`. */
+int32_t problem_set_lock(struct problem *problem, int number, const char *path, int timeout_s);
 int32_t problem_no_memory(struct problem *problem);
 
 /* Each adds a part, and returns the problem's code. */

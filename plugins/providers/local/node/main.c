@@ -235,7 +235,7 @@ static int32_t take_node(struct launch *launch, const char *directory, bool *run
         return problem_set_errno(error, errno, "can't use the node's directory %s", directory);
     launch->alive = node_lock_open(launch->directory);
     launch->change = launch->alive < 0 ? -1 : node_lock_open(launch->directory);
-    if (node_lock_change(launch->change, launch->path, NODE_CHANGE_TIMEOUT_S, error))
+    if (node_lock_change(launch->change, launch->path, LOCAL_LOCK_TIMEOUT_S, error))
         return error->code;
     int32_t failed = become_alive(launch, running, error);
     if (failed || *running)

@@ -79,7 +79,7 @@ static int32_t lock_for_sweep(struct sweeping *sweeping)
     AUTO_FD int lock = openat(sweeping->directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
     if (lock < 0)
         return errno == ENOENT ? 0 : problem_set_errno(error, errno, "can't open %s/" NODE_LOCK_FILE, sweeping->path);
-    if (node_lock_change(lock, sweeping->path, NODE_CHANGE_TIMEOUT_S, error))
+    if (node_lock_change(lock, sweeping->path, LOCAL_LOCK_TIMEOUT_S, error))
         return error->code;
     if (node_lock_held(lock, NODE_LOCK_ALIVE))
         return problem_set(error, MEMORIES_BUSY, "the node in %s is running", sweeping->path);
@@ -302,7 +302,7 @@ static int lock_for_stop(int directory, struct node_job *job)
     if (lock < 0 && errno == ENOENT)
         return -1;
 
-    job->result = node_lock_change(lock, job->directory, NODE_CHANGE_TIMEOUT_S, &job->error);
+    job->result = node_lock_change(lock, job->directory, LOCAL_LOCK_TIMEOUT_S, &job->error);
     return job->result ? -1 : steal_fd(&lock);
 }
 

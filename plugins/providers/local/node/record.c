@@ -24,12 +24,8 @@ int32_t node_lock_change(int fd, const char *directory, int timeout_s, struct pr
 {
     int64_t deadline_ms = clock_monotonic_ms() + timeout_s * 1000;
     while (fd < 0 || node_lock_take(fd, NODE_LOCK_CHANGE)) {
-        if (fd < 0 || errno != EAGAIN)
-            return problem_set_errno(problem, errno, "can't lock %s/" NODE_LOCK_FILE, directory);
-        if (clock_monotonic_ms() >= deadline_ms) {
-            problem_set(problem, MEMORIES_BUSY, FLOCK_BUSY_FORMAT, directory, timeout_s);
-            return problem_hint(problem, FLOCK_BUSY_HINT);
-        }
+        if (fd < 0 || errno != EAGAIN || clock_monotonic_ms() >= deadline_ms)
+            return problem_set_lock(problem, errno, directory, timeout_s);
         clock_wait(FLOCK_POLL_MS, NULL);
     }
     return MEMORIES_OK;

@@ -16,7 +16,6 @@
 #include "plugins/providers/local/node/process.h"
 
 #define NODE_CGROUP_LENGTH_MAX 1000
-#define NODE_CHANGE_TIMEOUT_S 300
 
 enum node_lock_byte {
     NODE_LOCK_ALIVE = 0,    /* held by the supervisor as long as it lives */

@@ -140,7 +140,7 @@ static int command_hold(char **arguments)
     AUTO_FD int directory = path ? open(path, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
     AUTO_FD int alive = directory < 0 ? -1 : node_lock_open(directory);
     AUTO_FD int change = alive < 0 ? -1 : node_lock_open(directory);
-    if (node_lock_change(change, arguments[0], NODE_CHANGE_TIMEOUT_S, &error))
+    if (node_lock_change(change, arguments[0], LOCAL_LOCK_TIMEOUT_S, &error))
         return complain(&error);
     if (node_lock_take(alive, NODE_LOCK_ALIVE))
         return 0; /* the holder runs already */
