@@ -5,9 +5,8 @@ include common/service/http/http.mk
 include common/service/json/json.mk
 include common/service/program/program.mk
 include common/service/support/support.mk
-# The assembler finds the files of common/base/embedded.h by -I. A search has the same scores on any processor only if no
-# multiplication is fused with an addition, as GCC does on arm64.
-service_own_cflags = -Wa,-I$(top_srcdir) -ffp-contract=off
+# A search has the same scores on any processor only if no multiplication is fused with an addition, as compilers do on arm64.
+service_own_cflags = -ffp-contract=off
 service_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(NETTLE_CFLAGS) $(service_own_cflags)
 service_libs = common/service/libservice.a common/base/libbase.la $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(NETTLE_LIBS) -lm -lpthread
 if WITH_SERVICE

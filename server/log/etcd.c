@@ -72,7 +72,10 @@ int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes,
         return problem_no_memory(problem);
     int64_t revision = store_checkpoint(store).revision;
     *etcd = (struct etcd){
-        .follower = { .log = { &kind, store }, .name = "etcd", .reads_need_touch = true, .follow = etcd_follow },
+        .follower = { .log = { .kind = &kind, .store = store },
+                      .name = "etcd",
+                      .reads_need_touch = true,
+                      .follow = etcd_follow },
         .questions.mutex = PTHREAD_MUTEX_INITIALIZER,
         .head_revision = store_newest_revision(store), /* the checkpoint may be that of a key without the head */
         .watch_revision = revision,

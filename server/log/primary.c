@@ -298,7 +298,9 @@ int log_open_primary(struct store *store, const char *address, const char *token
     AUTO_FREE struct primary *primary = malloc(sizeof *primary);
     if (!primary || headers.failed)
         return problem_no_memory(problem);
-    *primary = (struct primary){ .follower = { .log = { &kind, store }, .name = "the primary", .follow = follow } };
+    *primary = (struct primary){
+        .follower = { .log = { .kind = &kind, .store = store }, .name = "the primary", .follow = follow }
+    };
     int status = follower_start(&primary->follower, address, headers.data, problem);
     if (!status)
         *log = &STEAL(primary)->follower.log;

@@ -126,7 +126,9 @@ static bool tree_open(const struct segment *segment, struct tree *tree)
 
 static inline bool meets_either(const struct bounds *bounds, const struct bounds parts[2])
 {
-    return bounds_meet(bounds, &parts[0]) | bounds_meet(bounds, &parts[1]);
+    bool meets_first = bounds_meet(bounds, &parts[0]);
+    bool meets_second = bounds_meet(bounds, &parts[1]);
+    return meets_first | meets_second; /* without a branch */
 }
 
 /* Returns how many they are. */

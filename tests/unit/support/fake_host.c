@@ -180,7 +180,7 @@ static const char *host_secret(struct memories_call *call, const char *reference
     return text;
 }
 
-static struct fake_response unreachable(const struct memories_http_request *request, void *user_data)
+static struct fake_response fail_to_connect(const struct memories_http_request *request, void *user_data)
 {
     (void)request;
     (void)user_data;
@@ -201,7 +201,7 @@ static struct fake_response probe(const struct memories_http_request *request)
 static int32_t host_http(struct memories_call *call, const struct memories_http_request *const *requests, size_t count,
                          const struct memories_http_response **responses)
 {
-    fake_http_fn *answer = fake.http ? fake.http : unreachable;
+    fake_http_fn *answer = fake.http ? fake.http : fail_to_connect;
     pthread_mutex_lock(&call->lock);
     fake.batches++;
     for (size_t i = 0; i < count; i++) {

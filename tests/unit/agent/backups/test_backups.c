@@ -322,7 +322,8 @@ START_TEST(a_command_tells_how_it_has_ended)
     run_script("kill -KILL $$", NO_LIMIT_MS, &never, COMMAND_SIGNALLED);
     ck_assert_int_eq(result.number, SIGKILL);
     run_script("exec sleep infinity", 1, &never, COMMAND_LATE);
-    run_script("exec sleep infinity", NO_LIMIT_MS, &(atomic_bool){ true }, COMMAND_CANCELLED);
+    atomic_bool cancelled = true;
+    run_script("exec sleep infinity", NO_LIMIT_MS, &cancelled, COMMAND_CANCELLED);
 
     if (!can_test_failed_spawn())
         return;

@@ -227,7 +227,7 @@ static void use_inherited(memories_context *inherited)
     expect_context_refused(inherited, message);
 
     /* A child must not close the parent's database and HTTP client. This copy keeps them reachable for a leak check. */
-    static volatile struct memories_context of_parent __attribute__((used));
+    [[maybe_unused, gnu::used]] static volatile struct memories_context of_parent;
     of_parent = *inherited;
     memories_context_free(inherited);
 

@@ -101,8 +101,9 @@ static int ignore_text(const char *node, const char *bytes, size_t count, void *
 static void expect_asked(struct service_logs *services, const char *nodes)
 {
     AUTO_ERROR memories_error *error = NULL;
+    atomic_bool cancelled = false;
     *asked_nodes = '\0';
-    ck_assert_msg(!service_logs_ask(services, &(atomic_bool){ false }, &error), "%s", memories_error_message(error));
+    ck_assert_msg(!service_logs_ask(services, &cancelled, &error), "%s", memories_error_message(error));
     ck_assert_str_eq(asked_nodes, nodes);
 }
 

@@ -438,7 +438,8 @@ START_TEST(failures_are_not_taken_for_absence)
     limits.timeout_ms = 300;
     ck_assert_int_eq(ask(PLACE_GET, "a", NULL), PLACE_UNKNOWN);
     assert_error(MEMORIES_TRANSIENT, "the lid is stuck");
-    limits.cancel = &(atomic_int){ 1 };
+    atomic_int cancelled = 1;
+    limits.cancel = &cancelled;
     ask(PLACE_GET, "a", NULL);
     assert_error(MEMORIES_CANCELLED, "stopped");
 }

@@ -79,7 +79,8 @@ START_TEST(a_restored_backup_refuses_the_future_that_it_has_undone)
 
     store = open_store("store", STORE_PRIMARY);
     OK(change_one(store, writing("d", "5")));
-    ck_assert_str_ne(store_checkpoint(store).history, future.history);
+    const struct checkpoint present = store_checkpoint(store);
+    ck_assert_str_ne(present.history, future.history);
     expect_changes(store, &future, "5.0 default/d '5'\n");
     expect_changes(store, &halfway, "3.0 default/c '3'\n4.0 default/a '4'\n5.0 default/d '5'\n");
     store_close(store);

@@ -17,7 +17,7 @@ void azure_set_up_client(void)
 {
     azure_set_up();
     setenv("AZURE_ACCESS_TOKEN", "secret0", 1);
-    ck_assert_int_eq(azure_client_init(&provider.client, AZURE_S + strlen("/subscriptions/")), 0);
+    ck_assert_int_eq(azure_client_init(&provider.client, &AZURE_S[strlen("/subscriptions/")]), 0);
 }
 
 void azure_tear_down_client(void)

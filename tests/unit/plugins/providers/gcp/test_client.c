@@ -212,7 +212,7 @@ START_TEST(lists_are_read_to_their_end_and_side_by_side)
     struct rest_list lists[] = {
         { .request = { GCP_COMPUTE, "GET", "projects/p1/global/networks?filter=a", NULL, NULL, 0 }, .member = "items" },
         { .request = { GCP_COMPUTE, "GET", "projects/p1/aggregated/instances", NULL, NULL, 0 }, .member = "items" },
-        { .request = { GCP_LOGGING, "POST", "entries:list", body, 0 }, .member = "entries" },
+        { .request = { GCP_LOGGING, "POST", "entries:list", .body = body }, .member = "entries" },
     };
     static const char *const items[] = { "[{\"n\":1},{\"n\":2}]", "[{\"n\":3}]", "[{\"n\":4}]" };
     cloud_script(steps, ARRAY_COUNT(steps));

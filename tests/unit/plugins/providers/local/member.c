@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 /* Version 2 of the PROXY protocol, for TCP over IPv4 and without extensions. */
-static const char proxy_beginning[16] = "\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c";
+[[gnu::nonstring]] static const char proxy_beginning[16] = "\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c";
 #define PROXY_HEADER_BYTES 28
 
 static const char *name;
