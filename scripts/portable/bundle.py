@@ -16,7 +16,7 @@ from sysroot import Sysroot, output_of
 BUNDLE = "lib/memories/bundled"  # also in common/product/installation.c
 TRIPLETS = {0x3e: "x86_64-linux-gnu", 0xb7: "aarch64-linux-gnu"}  # by e_machine
 
-SYSTEM_PACKAGES = {"libc6", "libgcc-s1", "libstdc++6"}
+COMPILER_LIBRARIES = {"libgcc_s.so.1", "libstdc++.so.6"}  # A newer GCC may have replaced Debian's files.
 CURL, IDN = "libcurl.so.4", "libidn2.so.0"  # loaded with dlopen
 PROGRAMS = ["etcdctl", "openssl", "pgbackrest", "python3", "restic"]
 
@@ -94,11 +94,11 @@ class Bundle:
         pending = list(sonames)
         while pending:
             soname = pending.pop()
-            if soname in found or soname.startswith("libmemories-core."):
+            if soname in found or soname in COMPILER_LIBRARIES or soname.startswith("libmemories-core."):
                 continue
 
             file = self.library(soname)
-            if self.sysroot.owner_of(file) not in SYSTEM_PACKAGES:
+            if self.sysroot.owner_of(file) != "libc6":
                 found.add(soname)
                 pending += needed_by(file)
         return found
