@@ -6,7 +6,6 @@ ACLOCAL_AMFLAGS = -I m4
 plugin_cppflags = -I$(srcdir)/include -I$(builddir)/include
 AM_CPPFLAGS = -I$(srcdir) $(plugin_cppflags)
 AM_CFLAGS = -std=gnu23 -fvisibility=hidden $(WARNINGS) $(C_WARNINGS) $(SANITIZE)
-AM_CXXFLAGS = -std=c++23 $(WARNINGS) $(SANITIZE)
 AM_LDFLAGS = $(SANITIZE) $(SANITIZE_LDFLAGS)
 
 # Two short cuts for a quicker build. The compiler notes which headers an object needs: automake's way first has

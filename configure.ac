@@ -28,8 +28,9 @@ AM_CONDITIONAL([PARTIAL_BUILD], [test -n "$OMITTED_PARTS"])
 MEMORIES_CHOOSE_CC
 AC_USE_SYSTEM_EXTENSIONS
 MEMORIES_CHECK_CC
-dnl Only tests use a C++ compiler, and skip without one.
-AC_PROG_CXX
+dnl Only tests use a C++ compiler, and skip without one. AC_PROG_CXX would set GCC 16 back to C++11.
+AC_ARG_VAR([CXX], [C++ compiler for the tests])
+AC_CHECK_TOOLS([CXX], [g++ c++ clang++-22], [c++])
 AM_PROG_AR
 LT_PREREQ([2.4.6])
 LT_INIT([dlopen disable-static pic-only])
