@@ -19,6 +19,19 @@ aarch64) cross_packages='clang-22 gcc-x86-64-linux-gnu libc6-dev-amd64-cross' ;;
 *) cross_packages= ;;
 esac
 
+# debian_sources SUITE - prints the lines of sources.list for a new system, with the mirrors that this machine's apt uses.
+# Debian 12 has clang-22 only among its security updates.
+debian_sources() {
+    echo "deb $(debian_mirror debian) $1 main"
+    echo "deb $(debian_mirror debian-security) $1-security main"
+}
+
+# debian_mirror ARCHIVE
+debian_mirror() {
+    apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep -m 1 "/$1/*\$" ||
+        echo "http://deb.debian.org/$1"
+}
+
 # The packages out of "$@" that are not installed.
 missing_packages() {
     for package in "$@"; do

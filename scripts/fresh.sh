@@ -8,7 +8,7 @@
 # MEMORIES_FRESH_KEEP=1 it stays, and the next run goes on in it.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-fail() { echo "fresh.sh: $*" >&2; exit 1; }
+. "$root/scripts/apt.sh"
 [ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
 command -v debootstrap >/dev/null || fail "debootstrap is not installed (apt-get install debootstrap)"
 directory=${MEMORIES_FRESH_DIR:-$root/build}
@@ -16,9 +16,6 @@ mkdir -p "$directory"
 commands=${MEMORIES_FRESH_COMMANDS:-./quickstart.sh && ./run-tests.sh}
 account=root home=/root
 if [ "${1:-}" = --user ]; then account=ann home=/home/ann && shift; fi
-
-# The mirror that this machine's apt uses.
-mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep '/debian/*$' | head -n 1)
 
 # Runs in mount and process namespaces of its own, which end with all that is left in them. The tree becomes their root:
 # whoever enters a mount namespace, as `docker exec` does, would leave a chroot. The login gives a user Debian's PATH,
@@ -39,9 +36,10 @@ umount --lazy /mnt
 make_system() {
     rm -rf --one-file-system "$tree"
     [ $account = root ] || set -- --include=sudo
-    debootstrap --variant=minbase "$@" "$suite" "$tree" "${mirror:-http://deb.debian.org/debian}" >"$tree.log" 2>&1 ||
+    debootstrap --variant=minbase "$@" "$suite" "$tree" "$(debian_mirror debian)" >"$tree.log" 2>&1 ||
         fail "debootstrap failed: $(tail -n 5 "$tree.log")"
     rm "$tree.log"
+    debian_sources "$suite" >"$tree/etc/apt/sources.list"
     echo force-unsafe-io >"$tree/etc/dpkg/dpkg.cfg.d/unsafe-io" # no fsync for each file
     cp /etc/resolv.conf "$tree/etc/resolv.conf"
     printf '%s\n' '127.0.0.1 localhost' "127.0.1.1 $(uname -n)" >"$tree/etc/hosts" # as Debian's installer does

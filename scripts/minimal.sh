@@ -16,6 +16,7 @@ done
 export DEBIAN_FRONTEND=noninteractive
 echo 'APT::Get::Assume-Yes "true";' >"$test_dir/apt.conf"
 export APT_CONFIG="$test_dir/apt.conf"
+apt-get update
 sudo() { "$@"; }
 make() (
     command make "$@"

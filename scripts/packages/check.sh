@@ -12,14 +12,11 @@
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 last_releases=${MEMORIES_PACKAGES_RELEASES:-213c3b7d9 3d0748b0} # 1.1.0 and 1.0.0d
-fail() { echo "check.sh: $*" >&2; exit 1; }
+. "$root/scripts/apt.sh"
 [ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
 for program in git:git ip:iproute2 mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
     command -v "${program%:*}" >/dev/null || fail "${program%:*} is not installed (apt-get install ${program#*:})"
 done
-
-# The mirror that this machine's apt uses.
-mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep '/debian/*$' | head -n 1)
 
 # ---- Containers ----
 
@@ -78,9 +75,9 @@ shut_down() {
 make_base() {
     [ ! -d "$work/base" ] || return 0
     rm -rf --one-file-system "$work/base.new"
-    mmdebstrap --quiet --variant=apt --include=dbus,libpam-systemd,procps,systemd-sysv --skip=cleanup/apt/lists \
+    debian_sources "$suite" | mmdebstrap --quiet --variant=apt --include=dbus,libpam-systemd,procps,systemd-sysv --skip=cleanup/apt/lists \
         --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
-        "$suite" "$work/base.new" "deb ${mirror:-http://deb.debian.org/debian} $suite main"
+        "$suite" "$work/base.new" -
     mv "$work/base.new" "$work/base"
 }
 
