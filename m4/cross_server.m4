@@ -25,7 +25,7 @@ CROSS_SYSROOT=${CROSS_ROOT:+--sysroot=$CROSS_ROOT -L$CROSS_ROOT/usr/lib/$cross_c
 have_cross_server=no
 AS_IF([test "x$with_cross_server" != xno], [
     MEMORIES_FIND_COMPILER([CROSS_CC], [$cross_cpu-linux-gnu-gcc])
-    : "${CROSS_CC:=clang-22 --target=$cross_cpu-linux-gnu}"
+    : "${CROSS_CC:=clang-22 --target=$cross_cpu-linux-gnu --gcc-toolchain=/usr}"
     test -n "$CROSS_CFLAGS" || CROSS_CFLAGS='$(filter -O% -fstack-% -ffile-prefix-map=%,$(CFLAGS))'
     AC_MSG_CHECKING([whether $CROSS_CC builds a static server for $CROSS_ARCHITECTURE])
     CROSS_MICROHTTPD=`$CROSS_CC $CROSS_SYSROOT -print-file-name=libmicrohttpd.a 2>&AS_MESSAGE_LOG_FD`

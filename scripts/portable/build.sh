@@ -30,7 +30,7 @@ configure() {
     cd "$tree"
     logged "$source/configure" --prefix=/opt/memories --host="$triplet" --with-sysroot="$sysroot" --with-gdal \
         --without-cross-server --with-python-dir='${prefix}/lib/python3/dist-packages' \
-        CC="clang-22 --target=$triplet --sysroot=$sysroot" CPPFLAGS=-D_FORTIFY_SOURCE=2 \
+        CC="clang-22 --target=$triplet --gcc-toolchain=/usr --sysroot=$sysroot" CPPFLAGS=-D_FORTIFY_SOURCE=2 \
         CFLAGS="-O2 -fstack-protector-strong -ffile-prefix-map=$source=." \
         LDFLAGS="-L$sysroot/usr/lib/$triplet -Wl,--as-needed,--allow-shlib-undefined,-z,relro,-z,now" \
         GDAL_CFLAGS="-I$sysroot/usr/include/gdal" GDAL_LIBS=-lgdal PROJ_DATA_DIR="$sysroot/usr/share/proj"
