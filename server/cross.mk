@@ -35,7 +35,8 @@ cross_of_server = $(addprefix server/cross/,$(server_memories_server_OBJECTS) $(
 cross_of_libraries = $(addprefix server/cross/,$(node_libingress_a_OBJECTS) $(common_service_libservice_a_OBJECTS))
 cross_of_base = $(patsubst %.lo,server/cross/%.$(OBJEXT),$(common_base_libbase_la_OBJECTS))
 cross_objects = $(cross_of_server) $(cross_of_libraries) $(cross_of_base)
-cross_compile_twin = $(AM_V_CC)$(MKDIR_P) $(@D) && $(cross_compile) -c -o $@ $(srcdir)/$(*D)/$(lastword $(subst -, ,$(*F))).c
+cross_compile_twin = $(AM_V_CC)$(MKDIR_P) $(@D) && $(filter-out -L%,$(cross_compile)) -c -o $@ \
+	$(srcdir)/$(*D)/$(lastword $(subst -, ,$(*F))).c
 $(cross_of_server) $(cross_of_libraries): server/cross/%.$(OBJEXT): %.$(OBJEXT)
 	$(cross_compile_twin)
 $(cross_of_base): server/cross/%.$(OBJEXT): %.lo
