@@ -32,6 +32,12 @@ issue_certificate() {
         -keyout "$stage/services.pem.key" -out "$stage/services.pem" 2>/dev/null
 }
 
+# Other tests add accounts to this machine. That replaces its /etc/passwd, and would end the laptops' mounts on that file.
+detach_etc() {
+    mkdir "$stage/etc" "$stage/etc.work"
+    mount -t overlay -o "lowerdir=/etc,upperdir=$stage/etc,workdir=$stage/etc.work" none /etc
+}
+
 start_names() {
     names="s3.example.org acme-v02.api.letsencrypt.org $(ls "$stage/served")"
     for name in $names; do set_records a "$name" 10.0.0.1; done
@@ -175,6 +181,7 @@ set_stage() {
     ln -s "$fetched"/*/served/* "$stage/served"
     start_seaweedfs
     start_acme 10.0.0.1
+    detach_etc
     start_names
     start_services
     offer_programs
