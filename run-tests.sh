@@ -15,7 +15,7 @@
 # What passes then counts as passed and is named as unsteady, also in build/unsteady.txt. --all names each skip that
 # tests/skips.txt does not allow as unlisted. Both fail a release (scripts/release-check.sh).
 #
-# --ci and --all need GCC 16 for the sanitizers; they also use CMake 4.4 and Node.js 26, or skip those tests.
+# --ci and --all need GCC 16 for the sanitizers; they also use CMake 4.4 and Node.js 26.
 # For Debian 12 (the quick tier also for 13), as root (everything) or as a user with sudo (what needs root is skipped, and says so).
 . "$(dirname "$0")/scripts/common.sh"
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
