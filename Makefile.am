@@ -5,7 +5,7 @@ ACLOCAL_AMFLAGS = -I m4
 
 plugin_cppflags = -I$(srcdir)/include -I$(builddir)/include
 AM_CPPFLAGS = -I$(srcdir) $(plugin_cppflags)
-AM_CFLAGS = -std=gnu23 -fvisibility=hidden $(WARNINGS) $(C_WARNINGS) $(SANITIZE)
+AM_CFLAGS = $(C_STANDARD) -fvisibility=hidden $(WARNINGS) $(C_WARNINGS) $(SANITIZE)
 AM_LDFLAGS = $(SANITIZE) $(SANITIZE_LDFLAGS)
 
 # Two short cuts for a quicker build. The compiler notes which headers an object needs: automake's way first has
@@ -145,7 +145,7 @@ installcheck-package:
 	  pythonpackagesdir='$(DESTDIR)$(pythonpackagesdir)' $(SHELL) '$(srcdir)/tests/installed.sh'
 installcheck-kit:
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
-	  aclocaldir='$(DESTDIR)$(aclocaldir)' CC='$(CC)' $(SHELL) '$(srcdir)/tests/installed_kit.sh'
+	  aclocaldir='$(DESTDIR)$(aclocaldir)' CC='$(CC)' C_STANDARD='$(C_STANDARD)' $(SHELL) '$(srcdir)/tests/installed_kit.sh'
 installcheck-guide:
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
 	  docdir='$(DESTDIR)$(docdir)' $(SHELL) '$(srcdir)/tests/installed_guide.sh'

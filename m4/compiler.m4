@@ -26,8 +26,10 @@ AC_DEFUN([MEMORIES_CHOOSE_CC], [
 AS_IF([test -z "$host_alias"], [MEMORIES_FIND_COMPILER([CC], [gcc gcc-16 clang clang-22])])
 ])
 
+dnl MEMORIES_CHECK_CC - refuses an older compiler, and substitutes the option for the language standard as C_STANDARD
 AC_DEFUN([MEMORIES_CHECK_CC], [
 AC_REQUIRE([AC_PROG_CC])
+AC_SUBST([C_STANDARD], [-std=gnu23])
 AC_MSG_CHECKING([whether $CC is at least GCC 16 or Clang 22])
 AC_COMPILE_IFELSE([AC_LANG_SOURCE([MEMORIES_COMPILER_TEST])], [AC_MSG_RESULT([yes])],
     [AC_MSG_RESULT([no])

@@ -76,7 +76,7 @@ embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;'
     embed 'script_install_postgresql[]' node/scripts/install_postgresql.sh
 } >postgres/texts.c
 # shellcheck disable=SC2046 # words on purpose
-${CC:-cc} -std=gnu23 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared -Wl,-z,defs postgres/*.c \
+${CC:-cc} "$C_STANDARD" -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared -Wl,-z,defs postgres/*.c \
     -Ipostgres postgres/plugins/common/postgresql/*.c $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
 quietly memories-plugin check postgres/topology-postgres.so
 

@@ -9,7 +9,7 @@ top=$(pwd -P)
 # Debian's libdir, helpers below lib, and templates outside of the prefix.
 lib=lib/x86_64-linux-gnu
 prefix=$top/usr
-compile() { $CC -std=gnu23 -D_GNU_SOURCE -I"$srcdir" -I"$srcdir/include" "$@" || fail "can't compile"; }
+compile() { $CC "$C_STANDARD" -D_GNU_SOURCE -I"$srcdir" -I"$srcdir/include" "$@" || fail "can't compile"; }
 compile -fPIC -c "$srcdir/common/product/installation.c" -DPREFIX="\"$prefix\"" -DBINDIR="\"$prefix/bin\"" -DLIBDIR="\"$prefix/$lib\"" \
     -DPKGLIBEXECDIR="\"$prefix/lib/memories\"" -DPLUGINDIR="\"$prefix/$lib/memories/plugins-1\"" \
     -DIMAGEDIR="\"$prefix/$lib/memories/images\"" -DTEMPLATEDIR="\"$prefix-data/templates\"" -DEXAMPLEDIR="\"$prefix/share/examples\""

@@ -5,7 +5,7 @@ srcdir=$(cd "${srcdir:-.}" && pwd)
 cd "$test_dir"
 mkdir tests
 
-${CC:-cc} -std=gnu23 -I"$srcdir" -x c -o tests/program - <<'END'
+${CC:-cc} "$C_STANDARD" -I"$srcdir" -x c -o tests/program - <<'END'
 #include "tests/unit/support/skip.h"
 int main(void)
 {

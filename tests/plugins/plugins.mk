@@ -60,7 +60,7 @@ $(variants_directory)/stamp: tests/plugins/variant.c include/memories/plugin.h
 	  *) file=provider-broken.so; flags=;; \
 	  esac; \
 	  $(MKDIR_P) $(variants_directory)/$$variant; \
-	  $(CC) $(plugin_cppflags) -std=gnu23 -Wall -Wextra -Wno-unused -Wno-unused-parameter -Werror \
+	  $(CC) $(plugin_cppflags) $(C_STANDARD) -Wall -Wextra -Wno-unused -Wno-unused-parameter -Werror \
 	    -fPIC -shared -Wl,-z,lazy -D_GNU_SOURCE -DVARIANT_$$variant \
 	    -o $(variants_directory)/$$variant/$$file $(srcdir)/tests/plugins/variant.c $$flags; \
 	done; \

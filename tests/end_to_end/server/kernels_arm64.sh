@@ -1,10 +1,10 @@
 #!/bin/sh
 # kernels_arm64.sh - the kernels for NEON under qemu-user, on a CPU with SDOT and on one without
 . "${srcdir:-.}/tests/env.sh"
-for program in clang-22 aarch64-linux-gnu-gcc; do command -v $program >/dev/null || skip "$program is not installed"; done
+[ "$MEMORIES_CROSS_ARCHITECTURE" = arm64 ] || skip "this build has no compiler for arm64 (configure --with-cross-server)"
 emulator=$(command -v qemu-aarch64-static || command -v qemu-aarch64) || skip "qemu-user-static is not installed"
 
-clang-22 --target=aarch64-linux-gnu -std=gnu23 -O2 -Wall -Wextra -Werror -static -I"$srcdir" -o "$test_dir/test_kernels" \
+$CROSS_CC "$C_STANDARD" -O2 -Wall -Wextra -Werror -static -I"$srcdir" -o "$test_dir/test_kernels" \
     "$srcdir/tests/unit/server/index/test_kernels.c" "$srcdir/server/index/vectors/kernels.c"
 
 expect 0 "$emulator" -cpu max "$test_dir/test_kernels"
