@@ -11,48 +11,113 @@
 #include "sdk/tool/tool.h"
 
 static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
-    [TOOL_OPTION_DIRECTORY] = { "directory", "DIR", .help = "the directory to create (default: KIND-NAME)",
-                                .letter = 'd' },
-    [TOOL_OPTION_CONFIG] = { "config", "FILE", .help = "use this configuration instead of an empty one",
-                             .letter = 'c' },
-    [TOOL_OPTION_LANGUAGE] = { "language", "NAME",
-                               .help = "the language: c (the default), or python for a driver or topology" },
-    [TOOL_OPTION_LIVE] = { "live", NULL,
-                           .help = "also test a topology's whole life cycle on real nodes on this computer" },
-    [TOOL_OPTION_WRITE] = { "write", "COMMAND",
-                            .help = "with --live: a shell command that stores the test value $MARK in the deployment" },
-    [TOOL_OPTION_READ] = { "read", "COMMAND",
-                           .help = "with --live: a shell command that prints the stored test value" },
-    [TOOL_OPTION_CHANGE] = { "change", "KEY=VALUE",
-                             .help = "with --live: the configuration change to apply when testing an update" },
-    [TOOL_OPTION_ADDRESS] = { "address", "URL",
-                              .help =
-                                  "test the provider's object storage at this URL, instead of testing its machines" },
-    [TOOL_OPTION_LOG_IN] = { "log-in", NULL,
-                             .help = "log in to a machine and check it (for providers that create real machines)" },
-    [TOOL_OPTION_ONLY] = { "only", "CASE[,CASE...]", .help = "run only these cases" },
-    [TOOL_OPTION_TIMEOUT] = { "timeout", "SECONDS",
-                              .help =
-                                  "the time limit for a case, or for a step of a live case (default: 60; live: 180)" },
-    [TOOL_OPTION_SKIPS_OK] = { "skips-ok", NULL, .help = "don't exit with code 3 when cases are skipped" },
-    [TOOL_OPTION_TAP] = { "tap", NULL, .help = "print the results in the Test Anything Protocol (TAP)" },
-    [TOOL_OPTION_REQUEST] = { "request", "JSON", .help = "use this request instead of reading standard input",
-                              .letter = 'r' },
-    [TOOL_OPTION_PRINT_REQUEST] = { "print-request", NULL,
-                                    .help = "print the request with its defaults filled in, and don't call the slot" },
-    [TOOL_OPTION_STATE_DIR] = { "state-dir", "DIR",
-                                .help = "keep the plugin's files, secrets and `prepare` results in this directory for "
-                                        "later "
-                                        "calls" },
-    [TOOL_OPTION_DEPS] = { "deps", "[=FORM]",
-                           .help =
-                               "print only the package dependency on a version of memories that can run the plugin; "
-                               "FORM: deb (the default) or rpm" },
-    [TOOL_OPTION_SCHEMA] = { "schema", NULL, .help = "print only the JSON Schema of the plugin's configuration" },
-    [TOOL_OPTION_PLUGIN_PATH] = { "plugin-path", "DIR[:DIR...]", .help = "the directories to search for plugins" },
-    [TOOL_OPTION_JSON] = { "json", NULL, .help = "print one JSON document", .letter = 'j' },
-    [TOOL_OPTION_HELP] = { "help", NULL, .help = "print this help", .letter = 'h' },
-    [TOOL_OPTION_VERSION] = { "version", NULL, .help = "print the version", .letter = 'V' },
+    [TOOL_OPTION_DIRECTORY] = {
+        .name = "directory",
+        .letter = 'd',
+        .argument = "DIR",
+        .help = "the directory to create (default: KIND-NAME)",
+    },
+    [TOOL_OPTION_CONFIG] = {
+        .name = "config",
+        .letter = 'c',
+        .argument = "FILE",
+        .help = "use this configuration instead of an empty one",
+    },
+    [TOOL_OPTION_LANGUAGE] = {
+        .name = "language",
+        .argument = "NAME",
+        .help = "the language: c (the default), or python for a driver or topology",
+    },
+    [TOOL_OPTION_LIVE] = {
+        .name = "live",
+        .help = "also test a topology's whole life cycle on real nodes on this computer",
+    },
+    [TOOL_OPTION_WRITE] = {
+        .name = "write",
+        .argument = "COMMAND",
+        .help = "with --live: a shell command that stores the test value $MARK in the deployment",
+    },
+    [TOOL_OPTION_READ] = {
+        .name = "read",
+        .argument = "COMMAND",
+        .help = "with --live: a shell command that prints the stored test value",
+    },
+    [TOOL_OPTION_CHANGE] = {
+        .name = "change",
+        .argument = "KEY=VALUE",
+        .help = "with --live: the configuration change to apply when testing an update",
+    },
+    [TOOL_OPTION_ADDRESS] = {
+        .name = "address",
+        .argument = "URL",
+        .help = "test the provider's object storage at this URL, instead of testing its machines",
+    },
+    [TOOL_OPTION_LOG_IN] = {
+        .name = "log-in",
+        .help = "log in to a machine and check it (for providers that create real machines)",
+    },
+    [TOOL_OPTION_ONLY] = {
+        .name = "only",
+        .argument = "CASE[,CASE...]",
+        .help = "run only these cases",
+    },
+    [TOOL_OPTION_TIMEOUT] = {
+        .name = "timeout",
+        .argument = "SECONDS",
+        .help = "the time limit for a case, or for a step of a live case (default: 60; live: 180)",
+    },
+    [TOOL_OPTION_SKIPS_OK] = {
+        .name = "skips-ok",
+        .help = "don't exit with code 3 when cases are skipped",
+    },
+    [TOOL_OPTION_TAP] = {
+        .name = "tap",
+        .help = "print the results in the Test Anything Protocol (TAP)",
+    },
+    [TOOL_OPTION_REQUEST] = {
+        .name = "request",
+        .letter = 'r',
+        .argument = "JSON",
+        .help = "use this request instead of reading standard input",
+    },
+    [TOOL_OPTION_PRINT_REQUEST] = {
+        .name = "print-request",
+        .help = "print the request with its defaults filled in, and don't call the slot",
+    },
+    [TOOL_OPTION_STATE_DIR] = {
+        .name = "state-dir",
+        .argument = "DIR",
+        .help = "keep the plugin's files, secrets and `prepare` results in this directory for later calls",
+    },
+    [TOOL_OPTION_DEPS] = {
+        .name = "deps",
+        .argument = "[=FORM]",
+        .help = "print only the package dependency on a version of memories that can run the plugin; FORM: deb (the default) or rpm",
+    },
+    [TOOL_OPTION_SCHEMA] = {
+        .name = "schema",
+        .help = "print only the JSON Schema of the plugin's configuration",
+    },
+    [TOOL_OPTION_PLUGIN_PATH] = {
+        .name = "plugin-path",
+        .argument = "DIR[:DIR...]",
+        .help = "the directories to search for plugins",
+    },
+    [TOOL_OPTION_JSON] = {
+        .name = "json",
+        .letter = 'j',
+        .help = "print one JSON document",
+    },
+    [TOOL_OPTION_HELP] = {
+        .name = "help",
+        .letter = 'h',
+        .help = "print this help",
+    },
+    [TOOL_OPTION_VERSION] = {
+        .name = "version",
+        .letter = 'V',
+        .help = "print the version",
+    },
 };
 
 #define TOOL_OPTION(id) [TOOL_OPTION_##id] = true
