@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -20,12 +21,19 @@ int node_lock_take(int fd, enum node_lock_byte byte)
     return TEMP_FAILURE_RETRY(fcntl(fd, F_OFD_SETLK, &lock));
 }
 
+static int32_t report_lock(const char *directory, int number, int timeout_s, struct problem *problem)
+{
+    char path[PATH_MAX + sizeof "/" NODE_LOCK_FILE];
+    snprintf(path, sizeof path, "%s/" NODE_LOCK_FILE, directory);
+    return problem_set_lock(problem, number, path, timeout_s);
+}
+
 int32_t node_lock_change(int fd, const char *directory, int timeout_s, struct problem *problem)
 {
     int64_t deadline_ms = clock_monotonic_ms() + timeout_s * 1000;
     while (fd < 0 || node_lock_take(fd, NODE_LOCK_CHANGE)) {
         if (fd < 0 || errno != EAGAIN || clock_monotonic_ms() >= deadline_ms)
-            return problem_set_lock(problem, errno, directory, timeout_s);
+            return report_lock(directory, errno, timeout_s, problem);
         clock_wait(FLOCK_POLL_MS, NULL);
     }
     return MEMORIES_OK;

@@ -555,7 +555,7 @@ START_TEST(the_wait_for_another_change_ends)
 
     ck_assert_int_eq(node_lock_change(holder, node, 1, &error), MEMORIES_OK);
     ck_assert_int_eq(node_lock_change(waiter, node, 1, &error), MEMORIES_BUSY);
-    ck_assert_ptr_nonnull(strstr(error.message, "has been locked by another command for 1 s"));
+    ck_assert_ptr_nonnull(strstr(error.message, "/" NODE_LOCK_FILE " has been locked by another command for 1 s"));
 
     close(holder);
     ck_assert_int_eq(node_lock_change(waiter, node, 1, &error), MEMORIES_OK);
