@@ -154,7 +154,7 @@ int32_t postgresql_warn_of_backup(const struct postgresql_node *node, json_objec
     if (!json_get_bool(node->request, "for_backup", false))
         return MEMORIES_OK;
     if (!node->name)
-        return add_unchecked(node, "there is no primary", status);
+        return add_unchecked(node, "no primary was found", status);
 
     const struct memories_command_result *result;
     int32_t code = postgresql_run(node, "obstacles", CATALOGS_MS, &result);

@@ -13,7 +13,7 @@ static int32_t act_on_primary(const struct postgres *cluster)
                            "deployment's `uses` key",
                            "%s uses the database %s", user, database);
     if (!cluster->primary)
-        return postgres_refuse(cluster, cluster->deployment, "has no primary");
+        return postgres_refuse_without_primary(cluster);
     if (!cluster->has_accounts && json_says(cluster->request, "action", "import"))
         return postgres_refuse(cluster, cluster->deployment,
                                "was created by an earlier release, and needs `memories update` first");

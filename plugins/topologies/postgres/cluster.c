@@ -265,7 +265,7 @@ static void judge_standby(const struct postgres *cluster, struct node *node)
     if (runs_as_primary(node))
         node->problem = "the node has lost the leader lock, and is not a standby yet";
     else if (!cluster->primary)
-        node->problem = "the standby has no primary to replicate from";
+        node->problem = "the standby's primary is missing or does not respond";
     else if (json_says(sender, "state", "catchup"))
         node->problem = "the standby is catching up with the primary";
     else if (!json_says(sender, "state", "streaming"))
@@ -317,6 +317,15 @@ const char *postgres_first_problem(const struct postgres *cluster)
     return NULL;
 }
 
+const char *postgres_explain_missing_primary(const struct postgres *cluster)
+{
+    for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++)
+        if (can_ask(node) && !node->patroni)
+            return plugin_format(cluster->call, "no primary was found, and %s does not respond (%s)", node->name,
+                                 node->problem);
+    return "there is no primary";
+}
+
 size_t postgres_count_synchronous(const struct postgres *cluster)
 {
     size_t count = 0;
@@ -360,4 +369,10 @@ int32_t postgres_refuse(const struct postgres *cluster, const char *what, const 
 {
     const char *hint = plugin_format(cluster->call, "check the nodes with: memories status %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint, "%s %s", what, why);
+}
+
+int32_t postgres_refuse_without_primary(const struct postgres *cluster)
+{
+    const char *subject = plugin_format(cluster->call, "%s:", cluster->deployment);
+    return postgres_refuse(cluster, subject, postgres_explain_missing_primary(cluster));
 }

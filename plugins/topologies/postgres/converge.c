@@ -91,7 +91,7 @@ static int32_t change_accounts(const struct postgres *cluster)
 {
     const char *waiting = cluster->primary ? NULL : "waiting for a primary";
     if (waiting && json_get_int(cluster->request, "waiting_ms", 0) > FAILOVER_MS)
-        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, NULL, "%s has no primary", cluster->deployment);
+        return postgres_refuse_without_primary(cluster);
     int32_t code = waiting ? MEMORIES_OK : postgres_give_orders(cluster, &waiting);
     if (!code && !waiting)
         code = open_topologies(cluster, &waiting);

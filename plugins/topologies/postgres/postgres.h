@@ -101,6 +101,7 @@ bool postgres_is_stalled(const struct postgres *cluster);
 void postgres_wait_on(const struct postgres *cluster, const struct node *node);
 /* Fails with MEMORIES_CONFLICT, the message "WHAT WHY", and a hint to look at the status. */
 int32_t postgres_refuse(const struct postgres *cluster, const char *what, const char *why);
+int32_t postgres_refuse_without_primary(const struct postgres *cluster);
 /* The answer of a slot that is polled; it is done if `waiting` is NULL. result: borrowed, or NULL. */
 int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result);
 
@@ -110,6 +111,8 @@ const struct node *postgres_find(const struct postgres *cluster, const char *nam
 const char *postgres_problem(const struct postgres *cluster, const struct node *node);
 /* "node2: why", of the first such node; NULL if there is none. */
 const char *postgres_first_problem(const struct postgres *cluster);
+/* Why `primary` is NULL. A running node that does not respond may be the primary, so the text names that node. */
+const char *postgres_explain_missing_primary(const struct postgres *cluster);
 size_t postgres_count_synchronous(const struct postgres *cluster);
 /* What its launcher tells by way of Patroni; NULL if nothing. */
 json_object *postgres_tag(const struct node *node, const char *name);

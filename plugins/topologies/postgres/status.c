@@ -92,16 +92,21 @@ static int set_verdict(json_object *document, const char *status, const char *me
     return json_set_string(document, "status", status) || json_set_string(document, "message", message);
 }
 
-/* Why no commit succeeds; NULL if they do. */
-static const char *find_outage(const struct postgres *cluster)
+static bool can_commit(const struct postgres *cluster)
+{
+    return cluster->primary &&
+           json_find(json_get_array(cluster->primary->patroni, "replication"), "sync_state", "sync");
+}
+
+static const char *explain_outage(const struct postgres *cluster)
 {
     if (cluster->primary)
-        return json_find(json_get_array(cluster->primary->patroni, "replication"), "sync_state", "sync")
-                   ? NULL
-                   : "commits wait for a synchronous standby, but the primary has none";
-    if (!plugin_etcd_has_quorum(cluster->etcd))
-        return "there is no primary, because electing one requires a majority of the nodes";
-    return "there is no primary: only the previous primary or a synchronous standby can take over";
+        return "commits wait for a synchronous standby, but the primary has none";
+
+    const char *obstacle = plugin_etcd_has_quorum(cluster->etcd)
+                               ? "only the previous primary or a synchronous standby can take over"
+                               : "electing a primary requires a majority of the nodes";
+    return plugin_format(cluster->call, "%s; %s", postgres_explain_missing_primary(cluster), obstacle);
 }
 
 static const char *describe_refusal(const struct postgres *cluster, const char *name, const char *reason)
@@ -182,7 +187,7 @@ static int32_t find_refusal(const struct postgres *cluster, const char **refusal
                    "in a transaction started with BEGIN READ WRITE";
         return MEMORIES_OK;
     }
-    if (!json_get_bool(cluster->request, "check_parts", false) || find_outage(cluster) ||
+    if (!json_get_bool(cluster->request, "check_parts", false) || !can_commit(cluster) ||
         postgres_first_problem(cluster))
         return MEMORIES_OK;
 
@@ -230,11 +235,11 @@ static int add_verdict(const struct postgres *cluster, const char *refusal, json
         healthy += !postgres_problem(cluster, &cluster->nodes[i]);
         stopped += text_equals(cluster->nodes[i].state, "stopped");
     }
-    const char *outage = find_outage(cluster), *problem = postgres_first_problem(cluster);
+    const char *problem = postgres_first_problem(cluster);
     if (stopped == cluster->count)
         return set_verdict(document, "stopped", "all members are stopped");
-    if (outage)
-        return set_verdict(document, "unavailable", outage);
+    if (!can_commit(cluster))
+        return set_verdict(document, "unavailable", explain_outage(cluster));
 
     const char *fault = refusal;
     if (!fault && json_get_bool(cluster->primary->patroni, "pause", false))

@@ -79,7 +79,7 @@ static int32_t begin(const struct postgres *cluster, const char *token)
                            "name a standby as the new primary, or name no node to have a standby chosen automatically",
                            "\"%s\" is not a node of %s", name, cluster->deployment);
     if (!cluster->primary)
-        return postgres_refuse(cluster, cluster->deployment, "has no primary");
+        return postgres_refuse_without_primary(cluster);
     if (!successor)
         return postgres_refuse(cluster, cluster->deployment, "has no healthy standby");
     if (postgres_problem(cluster, successor))

@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "tests/unit/plugins/topologies/topology.h"
 #include "tests/unit/support/fake_host.h"
 
@@ -158,6 +159,26 @@ START_TEST(status_tells_whether_commits_succeed)
     ck_assert_int_eq(ops->status(call, request_with("'reason':'status'")), 0);
     ck_assert_str_eq(json_get_string(fake_call_result(call), "status"), states[_i].status);
     ck_assert_pstr_eq(json_get_string(fake_call_result(call), "leader"), states[_i].leader);
+}
+END_TEST
+
+static const struct {
+    const char *patronis[3];
+    const char *explanation;
+} missing_primaries[] = {
+    { { STANDBY, STANDBY, SYNCHRONOUS }, "there is no primary" },
+    { { STANDBY, NULL, SYNCHRONOUS }, "no primary was found, and node2 does not respond (Patroni: refused)" },
+};
+
+START_TEST(a_node_that_does_not_respond_may_be_the_primary)
+{
+    const char *explanation = missing_primaries[_i].explanation;
+    patronis = missing_primaries[_i].patronis;
+
+    ck_assert_ptr_nonnull(text_after(outcome(ops->status(call, request_with("'reason':'status'"))), explanation));
+
+    const char *switchover = request_with("'action':'switchover','token':'new'");
+    ck_assert_pstr_eq(text_after(outcome(ops->act(call, switchover)), "db: "), explanation);
 }
 END_TEST
 
@@ -394,6 +415,8 @@ int main(void)
     tcase_add_loop_test(test_case, wrong_settings_are_refused, 0, (int)ARRAY_COUNT(wrong_configs));
     tcase_add_test(test_case, a_node_gets_its_settings_and_its_zone);
     tcase_add_loop_test(test_case, status_tells_whether_commits_succeed, 0, (int)ARRAY_COUNT(states));
+    tcase_add_loop_test(test_case, a_node_that_does_not_respond_may_be_the_primary, 0,
+                        (int)ARRAY_COUNT(missing_primaries));
     tcase_add_loop_test(test_case, converge_waits_until_any_node_may_fail, 0, (int)ARRAY_COUNT(states));
     tcase_add_test(test_case, only_adopted_slots_stay_without_being_named);
     tcase_add_test(test_case, a_primary_of_release_1_0_restarts_after_a_standby_has_its_slots);
