@@ -280,8 +280,9 @@ static int report(const struct session *session, json_object *status, json_objec
         }
         const char *damage = json_get_string(json_get(json_get(status, "data"), name), "damage");
         failed |= damage && json_get(set, "damaged") ? json_set_string(set, "damage", damage) : 0;
+        const char *title = words_for_set(session->record, name);
         AUTO_FREE char *message =
-            words_of_trouble(session->id, name, set, json_get(record_spec(session->record), "archive"));
+            words_of_trouble(session->id, title, set, json_get(record_spec(session->record), "archive"));
         if (!message)
             return MEMORIES_NO_MEMORY;
         failed |= json_set_string(set, "message", message) | blame_members(status, set);

@@ -60,6 +60,8 @@ int marker_list_gone(json_object *set, json_object *gone);
 
 /* ---- words.c: tells a person of data that are lost or damaged, and of the way back ---- */
 
+/* What messages call the set with this name. Borrowed. */
+const char *words_for_set(json_object *record, const char *name);
 /* set: as in a status (data_check.h). New string; NULL without memory. */
 char *words_of_trouble(const char *deployment, const char *name, json_object *set, bool has_archive);
 

@@ -6,6 +6,7 @@
 #include "core/store/resource.h"
 #include "operations/blueprint/used.h"
 #include "operations/data/coverage.h"
+#include "operations/data/data_check.h"
 #include "operations/data/written_files.h"
 #include "operations/node/archive_status.h"
 #include "operations/record/find.h"
@@ -93,8 +94,8 @@ static int add_set(json_object *items, const struct coverage *coverage, json_obj
 
     json_object *copies = json_get_array(set, "copies");
     json_object *nodes = copies ? list_nodes(copies) : presume_nodes(name, holders);
-    return json_add_object(items, JSON_TEXT("name", name), JSON_NEW("nodes", nodes),
-                           JSON_NEW("backups", coverage_list(coverage, set)));
+    return json_add_object(items, JSON_TEXT("name", name), JSON_TEXT("title", words_for_set(coverage->record, name)),
+                           JSON_NEW("nodes", nodes), JSON_NEW("backups", coverage_list(coverage, set)));
 }
 
 static json_object *list_sets(struct store *store, json_object *record, json_object *status)

@@ -53,7 +53,7 @@ char *inventory_describe(json_object *item)
     const char *used = json_get_string(item, "deployment_id");
     AUTO_FREE char *nodes = json_join(json_get(item, "nodes"), NULL, ", ", NODES_NAMED);
     struct buffer text = { 0 };
-    buffer_add(&text, json_get_string(item, "name"));
+    buffer_add(&text, json_get_string_or(item, "title", json_get_string(item, "name")));
     if (used)
         buffer_printf(&text, " of %s, which this deployment uses", used);
     else if (nodes && *nodes)

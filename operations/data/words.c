@@ -144,6 +144,13 @@ static void add_damage(struct buffer *text, const char *id, const char *name, js
     add_restore(text, id, set, has_archive);
 }
 
+/* A workload's database is in the data directory, so it belongs to that directory's set. */
+const char *words_for_set(json_object *record, const char *name)
+{
+    bool has_database = json_get(json_get(record_config(record), "workload"), "database");
+    return has_database && text_equals(name, MARKER_SET) ? "database and files" : name;
+}
+
 char *words_of_trouble(const char *deployment, const char *name, json_object *set, bool has_archive)
 {
     struct buffer text = { 0 };

@@ -33,6 +33,8 @@ expect 0 memories deploy shop.yaml
 printf '%s\n' "$err" | lacks -E "honoured|is ignored"
 equal "$(sql "SELECT user, current_setting('is_superuser'), current_setting('listen_addresses')")" 'app|off|'
 sql 'INSERT INTO said VALUES (1)'
+expect 0 memories status shop
+contains "$out" "Not Backed Up: database and files (node1): no backup is known"
 sql 'CREATE EXTENSION citext'
 sql 'CREATE DATABASE hasty'
 memories exec shop --service web -- psql -Xq hasty -c "
