@@ -74,7 +74,7 @@ memories status late | lacks "Last start"
 expect 0 memories status late --json
 touch "$data/go"
 wait $!
-contains "$out" "workload on node1 has not started: it waits for its files"
+contains "$out" "workload on node1 has not started: it waits for the program's files"
 contains "$out" '"healthy":false'
 id=late
 is running || fail "it does not run after its release"
