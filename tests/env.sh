@@ -109,10 +109,10 @@ MEMORIES_STATE_DIR=$test_dir/state
 # What a simulator writes here fails the test, even if all commands have ended as they should.
 export MEMORIES_TEST_COMPLAINTS="$failures"
 PATH=$builddir/cli:$builddir/sdk:$PATH:/usr/sbin # on Debian only root has that, with haproxy and nft
-# pyenv and its like put a script before a Python that is built without optimization: the system's starts in a third of the
-# time. A test that needs packages which the user has installed calls use_own_python.
+# Tests run the system's Python, as nodes do: it has Debian's modules, every account can run it, and it starts faster than
+# pyenv's. A test that needs packages which the user has installed calls use_own_python.
 export MEMORIES_TEST_OWN_PYTHON="${MEMORIES_TEST_OWN_PYTHON:-$(command -v python3 || :)}"
-if [ -x /usr/bin/python3 ] && [ "$(head -c 2 "$MEMORIES_TEST_OWN_PYTHON" 2>/dev/null)" = '#!' ]; then
+if [ -x /usr/bin/python3 ] && [ "$MEMORIES_TEST_OWN_PYTHON" != /usr/bin/python3 ]; then
     mkdir -p "$builddir/tests/bin"
     link_program /usr/bin/python3 "$builddir/tests/bin/python3"
     PATH=$builddir/tests/bin:$PATH
