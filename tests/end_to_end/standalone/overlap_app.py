@@ -29,7 +29,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.path == "/crash" and VERSION == "short":
             os._exit(7)
         answers = {"/pid": os.getpid(), "/port": os.environ["PORT"], "/word": os.environ.get("WORD")}
-        if VERSION == "wrapped":
+        # Only health checks get hints: HAProxy can drop a client's body after them (docs/known-problems.md).
+        if VERSION == "wrapped" and "X-Forwarded-For" not in self.headers:
             self.wfile.write(b"HTTP/1.1 103 Early Hints\r\nLink: </a.css>; rel=preload\r\n\r\n")
         self.send_response(500 if VERSION == "sick" else 400 if self.headers["Host"] == "localhost" else 200)
         self.send_header("Content-Type", "text/event-stream" if self.path == "/events" else "text/plain")
