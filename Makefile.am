@@ -6,7 +6,9 @@ ACLOCAL_AMFLAGS = -I m4
 plugin_cppflags = -I$(srcdir)/include -I$(builddir)/include
 AM_CPPFLAGS = -I$(srcdir) $(plugin_cppflags)
 AM_CFLAGS = $(C_STANDARD) -fvisibility=hidden $(WARNINGS) $(C_WARNINGS) $(SANITIZE)
-AM_LDFLAGS = $(SANITIZE) $(SANITIZE_LDFLAGS)
+# Unless its distribution has changed the default, GNU ld writes an RPATH, which outranks LD_LIBRARY_PATH. The tests would
+# then run an installed library instead of this build's.
+AM_LDFLAGS = -Wl,--enable-new-dtags $(SANITIZE) $(SANITIZE_LDFLAGS)
 
 # Two short cuts for a quicker build. The compiler notes which headers an object needs: automake's way first has
 # configure write a file for each. And libtool does not compile, unless it is asked for static libraries too.

@@ -22,6 +22,8 @@ done
 "$imagedir/memories-gateway" --version >/dev/null || fail "$imagedir/memories-gateway does not start"
 "$imagedir/memories-worker/run" --version >/dev/null || fail "$imagedir/memories-worker/run does not start the worker"
 equal "$(find "$plugindir" -name '*.la')" ""
+# An RPATH would outrank LD_LIBRARY_PATH.
+readelf -d "$bindir/memories" | lacks -F '(RPATH)'
 
 # Pages refer to installed pages only.
 find "$docdir" -name '*.md' | while read -r page; do
