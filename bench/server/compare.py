@@ -110,6 +110,7 @@ def main() -> None:
         row("load, vectors in binary", "s", load_s(ours, workload, True), load_s(theirs, workload, True))
         checked = compare_searches(ours, theirs, workload, options.queries)
         row("memory, full", "MB", ours.memory_mb(), theirs.memory_mb())
+        row("memory, full, without mapped files", "MB", ours.anonymous_mb(), None)
         row("start and one search, full", "ms", start_ms(ours, query), start_ms(theirs, query))
         row("disk", "MB", ours.disk_mb(), theirs.disk_mb())
     if not options.binary_only:
