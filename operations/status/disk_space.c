@@ -20,8 +20,10 @@
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
 #include "operations/session/verdict.h"
+#include "operations/status/local_space.h"
 #include "operations/status/report.h"
 
+#define LOW_PERCENT 85
 /* A full file system may still report a few free blocks. */
 #define FULL_BELOW_BYTES (64 << 10)
 /* In the file of kept measurements: the node whose disk refused writes at the last check. */
@@ -73,8 +75,8 @@ int disk_space_begin(struct disk_space *space, const struct session *session)
     const char *enough_mib = text_of_variable("MEMORIES_SPACE_ENOUGH_MIB");
     long long enough_kib = 1024LL * (enough_mib ? atoi(enough_mib) : INT32_MAX);
 
-    space->script = text_format("(low_percent=85 kept_min=10 enough_kib=%lld %s\n%s\n%s\n%s\n%s)\n", enough_kib,
-                                directories_of(session), script_space, lost, outside, script_data);
+    space->script = text_format("(low_percent=%d kept_min=10 enough_kib=%lld %s\n%s\n%s\n%s\n%s)\n", LOW_PERCENT,
+                                enough_kib, directories_of(session), script_space, lost, outside, script_data);
     space->outputs = json_object_new_object();
     return space->script && space->outputs ? 0 : MEMORIES_NO_MEMORY;
 }
@@ -97,27 +99,39 @@ struct units_extra disk_space_extra(const struct disk_space *space, const struct
             units_are_used(session) ? units_prefix(session) : "", directory, NULL \
     }
 
-/* For a node whose data are on this machine. The script runs once for each file system. */
+/* NULL without memory. */
+static char *run_script_here(const struct disk_space *space, struct session *session, const char *directory)
+{
+    const char *const words[] = SCRIPT_WORDS(space, session, directory);
+    struct buffer text = { 0 };
+    const struct node_command command = {
+        .words = words, .is_here = true, .doing = "run df", .output = &text, .timeout_ms = LOGINS_MS
+    };
+    node_command_run(session, &command, NULL);
+    return buffer_take(&text);
+}
+
+/* For a node whose data are on this machine. Each file system is measured once. The agent does this at every check, so
+ * the script runs only if it has a problem to explain. */
 static const char *measure_here(struct disk_space *space, struct session *session, json_object *resource)
 {
     const char *data = json_get_string(resource_outputs(resource), "data_directory");
     struct stat info;
-    AUTO_FREE char *device = data && !stat(data, &info) ? text_format("/%ju", (uintmax_t)info.st_dev) : NULL;
-    if (device && access(data, W_OK)) { /* its result does not apply to the other directories */
-        free(device);
-        device = strdup(data);
-    }
-    if (device && !json_get(space->outputs, device)) {
-        const char *const words[] = SCRIPT_WORDS(space, session, data);
-        AUTO_BUFFER struct buffer text = { 0 };
-        node_command_run(
-            session,
-            &(struct node_command){
-                .words = words, .is_here = true, .doing = "run df", .output = &text, .timeout_ms = LOGINS_MS },
-            NULL);
-        json_set_string(space->outputs, device, buffer_text(&text));
-    }
-    return json_get_string(space->outputs, device);
+    if (!data || stat(data, &info))
+        return NULL;
+
+    /* The result for a read-only directory does not apply to the other directories. */
+    bool is_writable = !access(data, W_OK);
+    const char *key = is_writable ? SHORT_TEXT(24, "/%ju", (uintmax_t)info.st_dev) : data;
+    if (json_get(space->outputs, key))
+        return json_get_string(space->outputs, key);
+
+    AUTO_FREE char *output = is_writable ? local_space_measure(data, LOW_PERCENT) : NULL;
+    if (!output)
+        output = run_script_here(space, session, data);
+
+    json_set_string(space->outputs, key, output);
+    return json_get_string(space->outputs, key);
 }
 
 /* What a node has printed when the status asked it for its programs; or NULL. */

@@ -7,6 +7,7 @@ operations_sources += \
 	%D%/host_changes.c \
 	%D%/inspect.c %D%/inspect.h \
 	%D%/jobs.c \
+	%D%/local_space.c %D%/local_space.h \
 	%D%/members.c \
 	%D%/outside_changes.c %D%/outside_changes.h \
 	%D%/overview.c \

@@ -56,6 +56,16 @@ echo "$out" | finds "^node1  *$disk is 84 % full, with 16\.. MiB of 100.0 MiB fr
 contains "$out" "Alert: disk space of node1: $disk is 84 % full"
 echo "$out" | lacks "low disk space"
 
+echo "the figures are those of df, but no program has to run for them"
+mkdir "$test_dir/bin"
+printf '#!/bin/sh\nexit 1\n' >"$test_dir/bin/df"
+chmod +x "$test_dir/bin/df"
+PATH=$test_dir/bin:$PATH memories status web --json >"$test_dir/status.json"
+equal "$(python3 -c 'import json, sys
+status = json.load(sys.stdin)
+print(status["space"][0].get("free_bytes", 0) >> 20, status["node_memory"][0]["size_bytes"] >> 10)' <"$test_dir/status.json")" \
+    "$(($(df -k --output=avail "$disk" | tail -n 1) >> 10)) $(awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo)"
+
 echo "from the limit on"
 fill_to 85
 expect 0 memories status web --exit-code
@@ -64,7 +74,6 @@ space usage | finds "^$disk/theirs?\[2J???x [0-9]*MiB, data 2[01]MiB"
 MEMORIES_SPACE_ENOUGH_MIB=10 memories status web | lacks "low disk space"
 
 echo "a search that hangs, as on NFS, or that is cut off"
-mkdir "$test_dir/bin"
 # with_tool NAME LINE: the status, where that line runs before the tool
 with_tool() {
     rm -f "$test_dir"/bin/* "$node"/config/.usage-*
