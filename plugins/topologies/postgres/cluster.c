@@ -319,11 +319,12 @@ const char *postgres_first_problem(const struct postgres *cluster)
 
 const char *postgres_explain_missing_primary(const struct postgres *cluster)
 {
+    const char *text = NULL;
     for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++)
         if (can_ask(node) && !node->patroni)
-            return plugin_format(cluster->call, "no primary was found, and %s does not respond (%s)", node->name,
-                                 node->problem);
-    return "there is no primary";
+            text = plugin_format(cluster->call, "%s, and %s does not respond (%s)",
+                                 text ? text : "no primary was found", node->name, node->problem);
+    return text ? text : "there is no primary";
 }
 
 size_t postgres_count_synchronous(const struct postgres *cluster)

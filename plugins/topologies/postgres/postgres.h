@@ -111,7 +111,7 @@ const struct node *postgres_find(const struct postgres *cluster, const char *nam
 const char *postgres_problem(const struct postgres *cluster, const struct node *node);
 /* "node2: why", of the first such node; NULL if there is none. */
 const char *postgres_first_problem(const struct postgres *cluster);
-/* Why `primary` is NULL. A running node that does not respond may be the primary, so the text names that node. */
+/* Why `primary` is NULL. A running node that does not respond may be the primary, so the text names all of those. */
 const char *postgres_explain_missing_primary(const struct postgres *cluster);
 size_t postgres_count_synchronous(const struct postgres *cluster);
 /* What its launcher tells by way of Patroni; NULL if nothing. */

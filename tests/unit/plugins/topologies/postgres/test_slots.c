@@ -168,6 +168,9 @@ static const struct {
 } missing_primaries[] = {
     { { STANDBY, STANDBY, SYNCHRONOUS }, "there is no primary" },
     { { STANDBY, NULL, SYNCHRONOUS }, "no primary was found, and node2 does not respond (Patroni: refused)" },
+    { { NULL, NULL, SYNCHRONOUS },
+      "no primary was found, and node1 does not respond (Patroni: refused), "
+      "and node2 does not respond (Patroni: refused)" },
 };
 
 START_TEST(a_node_that_does_not_respond_may_be_the_primary)
