@@ -92,7 +92,7 @@ static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
     [TOOL_OPTION_DEPS] = {
         .name = "deps",
         .argument = "[=FORM]",
-        .help = "print only the package dependency on a version of memories that can run the plugin; FORM: deb (the default) or rpm",
+        .help = "print only the plugin's package dependency on memories; FORM: deb (the default) or rpm",
     },
     [TOOL_OPTION_SCHEMA] = {
         .name = "schema",
