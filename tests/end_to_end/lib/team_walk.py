@@ -11,6 +11,11 @@ from cloud_walk import commits_deleted, commits_resumed, unanswered_resumed
 from simulated_cloud import IS_EXHAUSTIVE
 
 
+def objects_among(paths):
+    """A kill during a write leaves a draft, which the product deletes only a day later."""
+    return [path for path in paths if not path.name.startswith(".memories-draft-")]
+
+
 class TeamWalk(cloud_walk.Walk):
     def open_state(self):
         self.place = pathlib.Path(self.directory, "place")
@@ -27,9 +32,11 @@ class TeamWalk(cloud_walk.Walk):
         """Without a deployment, the place has only the last entry of each former one, and its snapshot."""
         deployment = super().record()
         if deployment is None:
-            assert not list(self.place.glob("files/*/*")), list(self.place.glob("files/*/*"))
+            files = objects_among(self.place.glob("files/*/*"))
+            assert not files, files
             for log in self.place.glob("logs/*/*"):
-                assert sorted(path.suffix for path in log.iterdir()) == ["", ".snapshot"], list(log.iterdir())
+                entries = objects_among(log.iterdir())
+                assert sorted(path.suffix for path in entries) == ["", ".snapshot"], entries
         return deployment
 
 
