@@ -112,7 +112,7 @@ static char *run_script_here(const struct disk_space *space, struct session *ses
 }
 
 /* For a node whose data are on this machine. Each file system is measured once. The agent does this at every check, so
- * the script runs only if it has a problem to explain. */
+ * the script runs only if the directory is read-only, or if local_space_measure() has no result. */
 static const char *measure_here(struct disk_space *space, struct session *session, json_object *resource)
 {
     const char *data = json_get_string(resource_outputs(resource), "data_directory");

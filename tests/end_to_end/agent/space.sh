@@ -11,7 +11,10 @@ mkdir "$disk"
 [ -n "${IS_IN_NAMESPACE:-}" ] || skip "there are no mount namespaces"
 mount -t tmpfs -o size=100m,nr_inodes=1000 tmpfs "$disk" || skip "no small file system can be mounted"
 . "$srcdir/tests/end_to_end/lib/inbox.sh"
-unmount_disk() { umount --lazy "$disk"; }
+unmount_disk() {
+    delete_deployments # their state is on the disk
+    umount --lazy "$disk"
+}
 at_exit unmount_disk
 MEMORIES_STATE_DIR=$disk/state
 
@@ -66,6 +69,13 @@ status = json.load(sys.stdin)
 print(status["space"][0].get("free_bytes", 0) >> 20, status["node_memory"][0]["size_bytes"] >> 10)' <"$test_dir/status.json")" \
     "$(($(df -k --output=avail "$disk" | tail -n 1) >> 10)) $(awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo)"
 
+# The available memory changes all the time, so the command gets a constant copy of the kernel's figures.
+printf 'MemTotal: 4000 kB\nMemFree: 1000 kB\nMemAvailable: 3000 kB\n' >"$test_dir/meminfo"
+# shellcheck disable=SC2016 # for the inner shell
+PATH=$test_dir/bin:$PATH unshare --mount sh -c 'mount --bind "$1" /proc/meminfo && memories status web --json' \
+    sh "$test_dir/meminfo" >"$test_dir/status.json"
+finds '"size_bytes":4096000,"available_bytes":3072000}' <"$test_dir/status.json"
+
 echo "from the limit on"
 fill_to 85
 expect 0 memories status web --exit-code
@@ -112,6 +122,10 @@ memories events web | lacks -i 'restarting\|healing'
 echo "inodes"
 rm "$other/ballast"
 mkdir "$disk/sessions"
+(cd "$disk/sessions" && seq 600 | xargs touch)
+expect 0 memories status web
+contains "$out" "$disk is $(df --output=ipcent "$disk" | tr -dc 0-9) % full (inodes)"
+echo "$out" | lacks "low disk space"
 (cd "$disk/sessions" && seq 850 | xargs touch)
 expect 0 memories status web
 contains "$out" "% full (inodes)"

@@ -85,3 +85,7 @@ set_version "$version"
 expect 0 memories update shop --set workload.database=postgresql
 equal "$(sql 'SELECT sum(n) FROM said')" 10
 memories logs shop | lacks "not properly shut down"
+
+echo "a loss names the database too"
+expect 0 memories exec shop -- rm .memories-lineage
+memories status shop | finds "data is lost (database and files)"
