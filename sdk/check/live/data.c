@@ -22,9 +22,7 @@ static bool says(const struct live *live, const char *trait)
 
 static const char *revision_grows(struct live *live)
 {
-    return live_revision(live) > live->revision
-               ? NULL
-               : "after a write, no copy of the data has a higher `revision` than before";
+    return live_revision(live) > live->revision ? NULL : "no copy of the data has a higher `revision` than before";
 }
 
 /* A look right after a write may find copies that lack it. */
