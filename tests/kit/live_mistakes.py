@@ -18,10 +18,12 @@ for row, changes in re.findall(r"^(\w.*)\n((?: .*\n)+)", table, re.M):
         text = text.replace(old, new.replace("…", old), 1)
     plugin.write_text(text)
     live = ["--live"] if case.startswith("live-") else []
-    command = ["memories-plugin", "check", "--json", "--timeout", "20", "--only", case, *live, plugin]
+    timeout = "40" if case == "live-loss" else "20"  # its `heal` always waits 10 s before it restarts the empty nodes
+    command = ["memories-plugin", "check", "--json", "--timeout", timeout, "--only", case, *live, plugin]
     cases = json.loads(subprocess.run(command, stdout=subprocess.PIPE).stdout)["cases"]
     found = [finding["message"] for one in cases for finding in one["findings"] if finding["severity"] == "failure"]
     print(mistake, "|", found, flush=True)
+    assert not any(re.match(r"(.+, )\1", message) for message in found), "a finding repeats its first words"
     if not any(words in message for message in found):
         missed.append(mistake)
 assert not missed, missed
