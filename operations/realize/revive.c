@@ -73,10 +73,10 @@ static int require_full_wait(const struct wait *wait, json_object *suspects, mem
     if (!listed)
         return error_no_memory(error);
 
-    error_set(error, MEMORIES_TIMEOUT, "timed out while waiting for a response from %s", listed);
+    error_set(error, MEMORIES_TIMEOUT, "timed out while waiting for %s to become healthy", listed);
     error_hint(error,
-               "run the command again with a longer --timeout: a node is only restarted after %d s without a "
-               "response",
+               "run the command again with a longer --timeout: a node is only restarted after it has been "
+               "unhealthy for %d s",
                SILENCE_MS / 1000);
     return MEMORIES_TIMEOUT;
 }
@@ -86,7 +86,7 @@ static int await_silence(struct session *session, json_object **silent, memories
     AUTO_WAIT struct wait wait = wait_at_most(session, SILENCE_MS);
     json_replace(silent, find_silent(session, NULL, error));
     if (json_first_entry(*silent))
-        session_say(session, MEMORIES_EVENT_PHASE, "heal", "retrying the nodes that did not respond");
+        session_say(session, MEMORIES_EVENT_PHASE, "heal", "checking the unhealthy nodes again");
 
     while (json_first_entry(*silent) && !wait_is_over(&wait)) {
         if (wait_pause(&wait, LOOK_EVERY_MS, error))
@@ -116,7 +116,7 @@ int session_revive_halted(struct session *session, json_object *replaced, memori
 
 static int restart_hung(struct session *session, json_object *chosen, memories_error **error)
 {
-    return session_restart_nodes(session, chosen, "restarting the unresponsive nodes", error);
+    return session_restart_nodes(session, chosen, "restarting the unhealthy nodes", error);
 }
 
 int session_revive(struct session *session, memories_error **error)
@@ -182,6 +182,6 @@ int session_revive_others(struct session *session, memories_error **error)
         return MEMORIES_TIMEOUT;
 
     return json_object_object_length(hung)
-               ? session_restart_keys(session, hung, "restarting the unresponsive nodes", error)
+               ? session_restart_keys(session, hung, "restarting the unhealthy nodes", error)
                : 0;
 }

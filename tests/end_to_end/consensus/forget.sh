@@ -12,7 +12,7 @@ expect 0 memories heal three --node node2 --forget --fault local:destroy:1:faile
 contains "$out" "Forgotten, may still exist: node/node2"
 contains "$err" "is no longer tracked by memories, but was not deleted"
 contains "$err" "so that they reject the keys of the removed nodes"
-printf '%s\n' "$err" | lacks "restarting the unresponsive nodes"
+printf '%s\n' "$err" | lacks "restarting the unhealthy nodes"
 expect 0 memories status three
 contains "$out" "3 of 3 members are healthy"
 memories events three | finds "forgotten by .*node/node2 (local.node, .*address 127\."

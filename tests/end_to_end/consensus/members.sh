@@ -61,7 +61,7 @@ kill -STOP "$(pgrep -f "etcd --name node2 .*$test_dir")"
 has_leader() { memories status members | finds "4 of 5 members are healthy"; }
 wait_until 30 has_leader
 expect 0 memories heal members --node node5 --timeout 4m
-contains "$err" "restarting the unresponsive nodes: node2"
+contains "$err" "restarting the unhealthy nodes: node2"
 
 # two are lost at the same time
 lose node1

@@ -26,7 +26,7 @@ is_healed() {
     contains "$out" "$text"
     memories list | finds degraded
     expect 0 memories heal "$id"
-    contains "$err" "restarting the unresponsive nodes"
+    contains "$err" "restarting the unhealthy nodes"
     is running || fail "it does not run after: $text"
 }
 

@@ -64,7 +64,7 @@ last=$(printf 'node%s\n' 1 2 3 | matching -vx -e "$primary" -e "$standby")
 expect 1 memories heal db --node "$last"
 contains "$err" "$last has an intact copy of the data, and fewer than two other intact copies would remain"
 expect 0 memories heal db
-case $err in *"restarting the unresponsive nodes"*) fail "it was restarted in vain: $err" ;; esac
+case $err in *"restarting the unhealthy nodes"*) fail "it was restarted in vain: $err" ;; esac
 is_whole
 
 echo "a standby without its own log"

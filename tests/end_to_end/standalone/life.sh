@@ -214,7 +214,7 @@ contains "$out" "workload on node1 is suspended by a signal; $address:8124: the 
 expect 0 memories list
 contains "$(printf '%s\n' "$out" | grep hangs)" degraded
 expect 0 memories heal hangs
-contains "$err" "restarting the unresponsive nodes: node1"
+contains "$err" "restarting the unhealthy nodes: node1"
 equal "$(curl -sS --noproxy '*' "http://$address:8124/file")" kept
 expect 0 memories status hangs
 contains "$out" "Status: running"
