@@ -5,6 +5,8 @@
 #     node_lives CHECK     deploys a node, reboots it with new user data, and replaces it. CHECK is a shell line for the
 #                          node, which succeeds if $disk is the data disk of its cloud
 
+. "$srcdir/tests/vm/accelerator.sh"
+
 cloud_vms() {
     cloud_machine_root=${MEMORIES_VM_DIR:-/nonexistent}/image-cloud
     [ -e "$cloud_machine_root/recipe" ] || skip "there is no image of a cloud's machine: run ./run-tests.sh --vm"

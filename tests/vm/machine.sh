@@ -11,11 +11,12 @@
 #     vm_kills                     prints the names of the processes that its kernel has killed for lack of memory
 #     knows_machine ID             whether `status` has got the machine's answer; its output is in $told
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
+. "$srcdir/tests/vm/accelerator.sh"
 
 # A test may set vm_cpu=aarch64 before it sources this file.
 vm_image=${MEMORIES_VM_DIR:-/nonexistent}/image
 case ${vm_cpu:=x86_64} in
-x86_64) vm_model="-accel ${MEMORIES_VM_ACCELERATOR:-kvm} -accel tcg -cpu Nehalem" vm_console=ttyS0 ;;
+x86_64) vm_model="-accel $MEMORIES_VM_ACCELERATOR -accel tcg -cpu Nehalem" vm_console=ttyS0 ;;
 aarch64) vm_model='-machine virt -accel tcg -cpu cortex-a72' vm_console=ttyAMA0 vm_image=$vm_image-arm64 ;;
 esac
 [ -e "$vm_image/recipe" ] || skip "there is no image of a virtual machine: run ./run-tests.sh --vm"

@@ -87,8 +87,9 @@ class Machine:
 
     def command(self) -> list[str]:
         disks = [word for option in self.disk_options() for word in option.split("=", 1)]
-        return ["qemu-system-x86_64", "-accel", "kvm", "-accel", "tcg", "-cpu", "Nehalem", "-smp", "2", "-m", "1024",
-                "-nodefaults", "-display", "none", "-device", "virtio-rng-pci", *disks,
+        accelerator = os.environ["MEMORIES_VM_ACCELERATOR"]
+        return ["qemu-system-x86_64", "-accel", accelerator, "-accel", "tcg", "-cpu", "Nehalem", "-smp", "2",
+                "-m", "1024", "-nodefaults", "-display", "none", "-device", "virtio-rng-pci", *disks,
                 "-kernel", f"{self.image}/kernel", "-initrd", f"{self.image}/initrd", "-append", self.kernel_options(),
                 "-nic", f"tap,ifname={self.link},script=no,downscript=no,model=virtio-net-pci,"
                         f"mac={host.mac_of(self.address)}",
