@@ -36,8 +36,8 @@ apt-get install --no-install-recommends check
 ./config.status --recheck
 make CFLAGS=-O0 check
 
-# The first plugin is in Python, and the first program deploys Python's web server.
-apt-get install --no-install-recommends python3
+# The first plugin is a machine driver in Python, which needs ssh. The first program deploys Python's web server.
+apt-get install --no-install-recommends python3 openssh-client
 follow_first_plugin
 follow_first_program
 
