@@ -19,7 +19,8 @@ if [ "${1:-}" = --user ]; then account=ann home=/home/ann && shift; fi
 
 # Runs in mount and process namespaces of its own, which end with all that is left in them. The tree becomes their root:
 # whoever enters a mount namespace, as `docker exec` does, would leave a chroot. The login gives a user Debian's PATH,
-# which lacks /usr/sbin. The shell stays as process 1, to reap orphans.
+# which lacks /usr/sbin. The shell stays as process 1, to reap orphans. Nothing asks a metadata service, or for this
+# machine's public address.
 enter='set -eu
 mount --bind "$1" "$1"
 mount -t proc proc "$1/proc"
@@ -30,8 +31,9 @@ mount -t tmpfs -o mode=0755 memories "$1/run"
 cd "$1"
 pivot_root . mnt
 umount --lazy /mnt
-/usr/bin/env -i LANG=C.UTF-8 http_proxy="${http_proxy:-}" \
-    /usr/sbin/runuser --login --whitelist-environment=LANG,http_proxy "$2" -c "cd memories && $3" || exit'
+kept=LANG,http_proxy,AWS_EC2_METADATA_DISABLED,NO_GCE_CHECK,MEMORIES_ADDRESS_URL
+/usr/bin/env -i LANG=C.UTF-8 http_proxy="${http_proxy:-}" AWS_EC2_METADATA_DISABLED=true NO_GCE_CHECK=true MEMORIES_ADDRESS_URL= \
+    /usr/sbin/runuser --login --whitelist-environment=$kept "$2" -c "cd memories && $3" || exit'
 
 make_system() {
     rm -rf --one-file-system "$tree"

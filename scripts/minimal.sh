@@ -36,10 +36,13 @@ apt-get install --no-install-recommends check
 ./config.status --recheck
 make CFLAGS=-O0 check
 
-# The first plugin is a machine driver in Python, which needs ssh. The first program deploys Python's web server.
-apt-get install --no-install-recommends python3 openssh-client
-follow_first_plugin
+# The first program deploys Python's web server.
+apt-get install --no-install-recommends python3
 follow_first_program
+
+# The first plugin is a machine driver in Python, which needs ssh. Only the test's own network needs ip.
+apt-get install --no-install-recommends openssh-client iproute2
+follow_first_plugin
 
 # Debian's CMake is too old for the page, so only tests/minimal.sh follows those commands.
 apt-get install --no-install-recommends meson

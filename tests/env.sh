@@ -14,6 +14,7 @@ if [ -z "${srcdir:-}" ]; then
 fi
 srcdir=$(cd "$srcdir" && pwd)
 . "$srcdir/tests/assert.sh"
+. "$srcdir/tests/network.sh"
 
 # is_exhaustive: whether to widen a sample, or repeat on a further cloud or variant what another test shows
 is_exhaustive() { [ -n "${MEMORIES_TEST_EXHAUSTIVE:-}" ]; }
@@ -28,18 +29,6 @@ expect_timeout() {
         case $err in *"$late_part"*) break ;; esac
     done
     contains "$err" "$late_part"
-}
-
-# with_loopback_only COMMAND…: runs it in a network of its own, where that is possible. Then MEMORIES_TEST_ALONE is set, and
-# 192.0.2.1 is an address of the machine that does not look like loopback.
-with_loopback_only() {
-    made='ip link set lo up && ip address add 192.0.2.1/32 dev lo'
-    for way in -n -rn; do
-        unshare $way sh -c "$made" 2>/dev/null || continue
-        MEMORIES_TEST_ALONE=yes unshare $way sh -c "$made"' && exec "$@"' sh "$@"
-        return
-    done
-    "$@"
 }
 
 # shared_directory VENDOR - prints MEMORIES_SHARED_DIR if it has specs/VENDOR, and else nothing

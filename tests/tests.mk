@@ -46,7 +46,8 @@ else
 TESTS = $(system_tests) $(plain_tests) $(sanitized_tests)
 endif
 endif
-EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh tests/manual.py tests/security.py tests/security.txt tests/tiers.txt
+EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh tests/manual.py tests/network.sh tests/security.py tests/security.txt
+EXTRA_DIST += tests/tiers.txt
 EXTRA_DIST += $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
 
 # Lines of LIST TEST.
