@@ -15,10 +15,16 @@ make_in_copy() {
         autoreconf -i && mkdir build && cd build && ../configure && make -j "$(nproc)" "$@"
 }
 
+# The tests run without `make check`, which would accept a skipped one.
 check_portable() {
     rm -rf ../tarballs && scripts/portable.sh ../tarballs || return
     tarball=$(realpath ../tarballs/memories-*-linux-"$(uname -m | sed s/aarch64/arm64/)".tar.xz) || return
-    make_in_copy check TESTS='tests/portable/bare.sh tests/portable/image.sh' MEMORIES_TEST_TARBALL="$tarball"
+
+    export MEMORIES_TEST_TARBALL="$tarball" MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$clone/build/machine-root}"
+    plugins/providers/local/machine/memories-machine-root --package nftables || return
+    make_in_copy for-tests || return
+
+    tests/run tests/portable/bare.sh && tests/run tests/portable/image.sh
 }
 
 run_step() (

@@ -1,9 +1,10 @@
 #!/bin/sh
 # release_check.sh - scripts/release-check.sh runs only what is committed, records each step, and repeats only those that failed
+# shellcheck disable=SC2016 # variables are for the stand-ins
 . "${srcdir:-.}/tests/assert.sh"
 command -v git >/dev/null || skip "git is not installed"
 [ "$(id -u)" -eq 0 ] || skip "not root"
-unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE MEMORIES_RELEASE_DIR
+unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE MEMORIES_MACHINE_ROOT MEMORIES_RELEASE_DIR
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
 
 commit() { git -c user.name=Ann -c user.email=ann@example.org commit -qam change; }
@@ -20,6 +21,17 @@ echo "\${REPORT:-}"
 [ "\$1" != --user ] || [ -e "$test_dir/mended" ]
 END
 done
+
+# Stand-ins for the step `portable`: the tarball, the root file system, and a build whose test of the image ends with IMAGE_CODE.
+stand_in() { printf '#!/bin/sh\n%s\n' "$2" | install -D /dev/stdin "$1"; }
+stand_in scripts/portable.sh 'mkdir "$1" && touch "$1/memories-1-linux-$(uname -m | sed s/aarch64/arm64/).tar.xz"'
+stand_in plugins/providers/local/machine/memories-machine-root 'mkdir -p "$MEMORIES_MACHINE_ROOT"'
+stand_in configure 'install -D ../run tests/run'
+stand_in run 'test -f "$MEMORIES_TEST_TARBALL" && test -d "$MEMORIES_MACHINE_ROOT" || exit 1
+[ "$1" != tests/portable/image.sh ] || exit "$IMAGE_CODE"'
+stand_in "$test_dir/bin/autoreconf" :
+stand_in "$test_dir/bin/make" :
+
 git init -q
 git add .
 commit
@@ -43,6 +55,11 @@ for report in 'unsteady: tests/a.sh failed' 'unlisted: tests/b.sh: skipped in pa
     equal "$(calls)" 'run-tests.sh --all --part 3/4'
     equal "$(tail -n 1 build/release/findings.txt)" "$first all-3 $report"
 done
+
+echo "a skipped test fails the step portable"
+expect 1 env PATH="$test_dir/bin:$PATH" IMAGE_CODE=77 scripts/release-check.sh portable
+contains "$err" "failed on $first: portable"
+expect 0 env PATH="$test_dir/bin:$PATH" IMAGE_CODE=0 scripts/release-check.sh portable
 
 touch build/release/memories/built
 commit
