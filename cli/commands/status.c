@@ -61,8 +61,8 @@ void status_print_interrupted(const char *id, json_object *json)
 {
     if (json_get_bool(json, "migrating", false)) {
         wrap_printf(stdout,
-                    "Interrupted: \"memories resume %s\" finishes the migration, \"memories migrate %s --undo\" goes "
-                    "back to the old deployment\n",
+                    "Interrupted: \"memories resume %s\" continues the migration, or its rollback if one has begun; "
+                    "\"memories migrate %s --undo\" returns to the old deployment\n",
                     id, id);
         return;
     }

@@ -166,6 +166,18 @@ int handover_restart_source(struct migration *migration, memories_error **error)
                          session_realize(source, true, error));
 }
 
+int handover_reinstate_target(struct migration *migration, memories_error **error)
+{
+    struct session *target = migration->target;
+    session_printf(target, MEMORIES_EVENT_PHASE, "migrate", "starting %s again, because the old deployment is deleted",
+                   target->id);
+
+    json_object_object_del(migration->journal, "has_writes");
+    json_object_object_del(migration->journal, "backup");
+    return FIRST_FAILURE(set_yielded(target, false, error), session_set_goal(target, "running", "resuming", error),
+                         handover_enter(migration, MIGRATION_START, error));
+}
+
 void handover_settle_stopped(struct session *session)
 {
     AUTO_ERROR memories_error *problem = NULL;

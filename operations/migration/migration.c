@@ -1,4 +1,5 @@
 /* migration.c - opens the two deployments, takes the phases in turn, and handles a failure; see migration.h */
+#include "common/base/clock.h"
 #include "core/base/json.h"
 #include "operations/backup/restore.h"
 #include "operations/converge/admit.h"
@@ -10,6 +11,7 @@
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/uses/uses.h"
 
 /* ---- The phases ---- */
@@ -28,6 +30,11 @@ static enum migration_phase phase_of(const struct migration *migration)
 static bool is_before_finish(const struct migration *migration)
 {
     return phase_of(migration) >= MIGRATION_PREPARE && phase_of(migration) < MIGRATION_FINISH;
+}
+
+static bool is_undoing(const struct migration *migration)
+{
+    return phase_of(migration) == MIGRATION_LEAVE || phase_of(migration) == MIGRATION_RETURN;
 }
 
 static int take_phases(struct migration *migration, memories_error **error)
@@ -110,11 +117,31 @@ static void leave_to_user(struct migration *migration, int code, memories_error 
     error_chain(error, outcome);
 }
 
+static void report_failed_undo(const struct migration *migration, int code, memories_error **error)
+{
+    const char *source = migration->source->id, *target = migration->target->id;
+    const char *backup = json_get_string(migration->journal, "backup");
+
+    memories_error *outcome = NULL;
+    error_set(&outcome, code, "the rollback of the migration is not finished, so the deployment may be down");
+    if (backup)
+        error_cause(&outcome, "the data of the new deployment is saved in %s", backup);
+    error_hint(&outcome,
+               "fix the cause, and run `memories resume %s`; or give up the old deployment with `memories delete %s`, "
+               "and start the new one again with `memories resume %s`",
+               source, source, target);
+    error_chain(error, outcome);
+}
+
 /* Neither Ctrl-C nor the time limit may leave the clients without a server. */
 static void handle_failure(struct migration *migration, int code, memories_error **error)
 {
     struct session *source = migration->source;
-    if (code == MEMORIES_BUSY || !source || phase_of(migration) > MIGRATION_FINISH)
+    if (code == MEMORIES_BUSY || !source)
+        return;
+    if (is_undoing(migration) && migration->target)
+        report_failed_undo(migration, code, error);
+    if (phase_of(migration) > MIGRATION_FINISH)
         return;
 
     context_hold_cancel(source->context);
@@ -249,6 +276,8 @@ static int refuse_without_source(const struct migration *migration, memories_err
 static int choose_direction(struct migration *migration, memories_error **error)
 {
     enum migration_phase phase = phase_of(migration);
+    if (!migration->source && is_undoing(migration))
+        return handover_reinstate_target(migration, error);
     if (!migration->source && phase != MIGRATION_START && phase != MIGRATION_FINISH)
         return refuse_without_source(migration, error);
     if (migration->target || phase > MIGRATION_FINISH)
@@ -304,6 +333,29 @@ static int refuse_stopped_target(const struct migration *migration, memories_err
     return MEMORIES_CONFLICT;
 }
 
+/* An undo first stops the target, so a source that can't start would leave the clients without a server. */
+static int refuse_unreachable_source(const struct migration *migration, memories_error **error)
+{
+    struct session *source = migration->source;
+    AUTO_JSON json_object *resources = session_probe(source, NULL, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+
+    json_each(resources, resource) {
+        if (!resource_is_unseen(resource))
+            continue;
+
+        error_set(error, MEMORIES_CONFLICT,
+                  "the old deployment %s can't be reached, so the migration can't be undone; nothing was changed",
+                  source->id);
+        error_cause(error, "the state of %s is unknown", resource_key(resource));
+        error_hint(error, "repeat this command when its machine responds; for details, run: memories status %s",
+                   source->id);
+        return MEMORIES_CONFLICT;
+    }
+    return 0;
+}
+
 static int turn_back(struct migration *migration, uint32_t flags, memories_error **error)
 {
     enum migration_phase phase = phase_of(migration);
@@ -329,11 +381,18 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
 
     if (loses_writes && record_has_goal(migration->target->record, "stopped"))
         return refuse_stopped_target(migration, error);
+
+    int failed = phase >= MIGRATION_START ? refuse_unreachable_source(migration, error) : 0;
+    if (failed)
+        return failed;
+    if (is_before_finish(migration) && !loses_writes)
+        return handover_enter(migration, MIGRATION_ABORT, error);
+
     if (loses_writes && json_set_bool(migration->journal, "has_writes", true))
         return error_no_memory(error);
-
-    bool is_abort = is_before_finish(migration) && !loses_writes;
-    return handover_enter(migration, is_abort ? MIGRATION_ABORT : MIGRATION_LEAVE, error);
+    if (json_set_int(migration->journal, "paused_at_ms", clock_now_ms()))
+        return error_no_memory(error);
+    return handover_enter(migration, MIGRATION_LEAVE, error);
 }
 
 json_object *migration_undo(struct session *session, uint32_t flags, memories_error **error)

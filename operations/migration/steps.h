@@ -25,6 +25,8 @@ bool handover_shares_place(const struct migration *migration);
 int handover_vacate(const struct migration *migration, struct session *session, memories_error **error);
 /* Starts the source, with these again. */
 int handover_restart_source(struct migration *migration, memories_error **error);
+/* Ends an undo whose source is deleted: the target gets its name, addresses and ports back, in the phase START. */
+int handover_reinstate_target(struct migration *migration, memories_error **error);
 /* Brings a deployment that has lost its place to the status "stopped". A failure is a warning. */
 void handover_settle_stopped(struct session *session);
 /* Has the users of `previous`, an id, follow the name to `serving`. A failure is a warning. */

@@ -86,6 +86,12 @@ int migration_refuse_work(json_object *record, memories_error **error)
         return 0;
 
     const char *id = record_id(record);
+    if (phase_of(record) > MIGRATION_DONE) {
+        error_set(error, MEMORIES_CONFLICT, "the rollback of the migration of %s is not finished", id);
+        error_hint(error, "continue with: memories resume %s", id);
+        return MEMORIES_CONFLICT;
+    }
+
     error_set(error, MEMORIES_CONFLICT, "the migration of %s is not finished", id);
     error_hint(error, "finish the migration with: memories resume %s; or roll back with: memories migrate %s --undo",
                id, id);

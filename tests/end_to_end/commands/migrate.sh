@@ -133,7 +133,22 @@ echo "a second migration works, and outlives both others"
 expect 0 memories migrate notes three.yaml --set consensus.min_nodes=1 --set consensus.quota_mib=64
 contains "$err" "converting a copy of the notes"
 echo "$err" | finds "writes.* pause"
-expect 0 memories delete notes-previous notes-next
+
+echo "if the old deployment can't start, the new one can serve again"
+remember latest 'Written before an undo that fails'
+expect 1 memories migrate notes --undo --allow-data-loss --fault standalone:converge:1:failed
+previous=$(memories show notes --json | jq -r .deployment_id)
+current=$(memories show notes-next-2 --json | jq -r .deployment_id)
+contains "$err" "the rollback of the migration is not finished"
+contains "$err" "$MEMORIES_STATE_DIR/undone/$current.backup"
+contains "$err" "memories delete $previous"
+expect 1 memories start "$current"
+contains "$err" "the rollback of the migration of $current is not finished"
+expect 0 memories delete "$previous" notes-next
+expect 0 memories resume "$current"
+deployments_are "app standalone running" "notes consensus running"
+equal "$(call GET /v1/memories/latest)" 200
+remember returned 'Written after the return to the cluster'
 spaces_are_served
 app_reaches_notes
 expect 4 memories migrate notes --undo --allow-data-loss

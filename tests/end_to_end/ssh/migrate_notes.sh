@@ -31,9 +31,13 @@ end_notes "a migration"
 deployments_are "notes consensus running" "notes-previous standalone stopped"
 equal "$(acme_orders)" 1
 
-echo "a boot starts only the new deployment"
+echo "an undo is refused while the old host is down, and a boot starts only the new deployment"
 remember later 'Written to the cluster'
 host_cut_power 1
+end_logins
+expect 1 memories migrate notes --undo --allow-data-loss
+contains "$err" "can't be reached, so the migration can't be undone; nothing was changed"
+deployments_are "notes consensus running" "notes-previous standalone stopped"
 host_boot 1
 is_found() { [ "$(call GET /v1/memories/later 2>/dev/null)" = 200 ]; }
 wait_until 120 is_found
