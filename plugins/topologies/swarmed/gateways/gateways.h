@@ -74,6 +74,8 @@ int32_t gateway_reports_judge(struct swarm *swarm, json_object *service, struct 
 int32_t route_report(struct swarm *swarm, json_object *document);
 /* A step of converge: waits a while for all tasks to reach one, and then sets swarm->fault. */
 int32_t route_await(struct swarm *swarm);
+/* Why the services can't reach the primary now, and what to check; NULL if they can, or if that is unknown. */
+const char *route_blockage(struct swarm *swarm);
 
 /* pace.c: makes a definition that is to replace the listed service that of a paced update, if the gateways can judge
  * it; or the slot waits. */

@@ -93,6 +93,13 @@ int32_t route_await(struct swarm *swarm)
     return MEMORIES_OK;
 }
 
+const char *route_blockage(struct swarm *swarm)
+{
+    struct fault fault;
+    int32_t code = find_fault(swarm, &fault);
+    return !code && fault.is_certain ? fault.message : NULL;
+}
+
 static const char *state_of(const struct swarm *swarm, const struct fault *fault)
 {
     if (fault->is_certain)

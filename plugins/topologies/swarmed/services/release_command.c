@@ -158,6 +158,9 @@ static int32_t accept_job(struct swarm *swarm, json_object *history, const struc
 static int32_t report_failure(struct swarm *swarm, const struct release_job *job)
 {
     const char *hint = "fix the release command or the migration that it runs, and try again";
+    const char *blockage = job->outcome == RELEASE_FAILED ? route_blockage(swarm) : NULL;
+    if (blockage)
+        hint = blockage;
     if (job->outcome == RELEASE_OVERDUE)
         hint = "check what the command has changed in the database; if the command needs more time, raise "
                "config.workload.release_timeout_s";

@@ -7,6 +7,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/gateway.h"
+#include "tests/unit/plugins/topologies/swarmed/fake_server.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
 #include "tests/unit/plugins/topologies/topology.h"
 
@@ -60,7 +62,7 @@ static struct fake_response add_time(struct fake_response response)
 static struct fake_response answer(const struct memories_http_request *request, void *user_data)
 {
     const char *path = strstr(request->url, "/containers/");
-    if (!path) {
+    if (!path || fake_server_is_asked(path)) {
         struct fake_response response = fake_swarm_answer(request, user_data);
         return response.status == 200 && strstr(request->url, "/info") ? add_time(response) : response;
     }
@@ -134,6 +136,19 @@ START_TEST(the_commands_own_exit_code_is_a_failure)
     start_job(WORKLOAD(""));
     end_job(255);
     expect_failure("failed with exit code 255");
+}
+END_TEST
+
+START_TEST(a_failure_names_a_database_that_is_out_of_reach)
+{
+    swarmed_used = "{'environment':{},'files':[],'route':{'targets':['10.0.0.2:6543']}}";
+    start_job(WORKLOAD(""));
+    end_job(1);
+    fake_server.failure = "no target works";
+    fake_server.code = PROBE_NO_TARGET;
+
+    const char *hint = swarmed_fails(swarmed->converge, MEMORIES_FAILED)->hint;
+    ck_assert_msg(strstr(hint, "allow the interface docker_gwbridge"), "%s", hint);
 }
 END_TEST
 
@@ -237,6 +252,7 @@ int main(void)
     tcase_add_checked_fixture(tests, set_up, swarmed_tear_down);
     tcase_add_test(tests, a_success_starts_the_version);
     tcase_add_test(tests, the_commands_own_exit_code_is_a_failure);
+    tcase_add_test(tests, a_failure_names_a_database_that_is_out_of_reach);
     tcase_add_loop_test(tests, an_interrupted_command_has_an_unknown_outcome, 0, (int)ARRAY_COUNT(interruptions));
     tcase_add_test(tests, a_success_waits_for_the_engines_word);
     tcase_add_test(tests, a_command_that_docker_stops_can_not_claim_success);
