@@ -66,8 +66,7 @@ static bool is_silent(const struct memories_http_response *response)
     return !response->status && response->error_code == MEMORIES_TIMEOUT && !response->sent;
 }
 
-/* "the firewall lets in 198.51.100.7/32 only (memories update ID lets in this machine)" */
-static char *describe(const struct admission *admission, const char *before)
+char *admission_describe(const struct admission *admission, const char *before)
 {
     const char *advice = admission->advice;
     return text_format("%s; the firewall allows access from %s only%s%s%s", before, admission->blocks,
@@ -87,7 +86,7 @@ void admission_explain(struct admission *admission, const struct memories_http_r
     for (size_t i = 0; !admission->is_new && !atomic_load(&admission->is_let_in) && i < count; i++) {
         if (!requests[i]->identity)
             continue;
-        char *text = describe(admission, responses[i].error ? responses[i].error : "no response");
+        char *text = admission_describe(admission, responses[i].error ? responses[i].error : "no response");
         if (!text)
             return;
         free((void *)(uintptr_t)responses[i].error);
@@ -100,5 +99,5 @@ char *admission_reason(struct admission *admission)
     if (!admission->is_new || !admission->blocks || !atomic_load(&admission->is_left_out) ||
         atomic_load(&admission->is_let_in))
         return NULL;
-    return describe(admission, "no node has responded to this machine");
+    return admission_describe(admission, "no node has responded to this machine");
 }

@@ -26,6 +26,9 @@ void admission_clear(struct admission *admission);
 void admission_explain(struct admission *admission, const struct memories_http_request *const *requests,
                        struct memories_http_response *responses, size_t count);
 
+/* `before`, followed by the addresses that the nodes let in, and by the advice. Requires `blocks`. New string. */
+char *admission_describe(const struct admission *admission, const char *before);
+
 /* If no node has ever answered: that the firewall may be the reason why a first deployment did not become ready. New
  * string; NULL if it is not, or without memory. */
 char *admission_reason(struct admission *admission);

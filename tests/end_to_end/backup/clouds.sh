@@ -238,3 +238,13 @@ echo "Permission denied (publickey)." >"$FAR.denied"
 expect 1 "$cloud_program" deploy --from "$backup" "$test_dir/new.yaml" --name new
 contains "$err" "Permission denied"
 cloud_is state '{}'
+
+echo "a login that gets no connection names the addresses that the firewall allows"
+cloud_config fenced 'defaults: "1.1", network: {operators: [203.0.113.9/32]}'
+cloud_deploy 0 fenced
+expect 1 "$cloud_program" backup fenced "$test_dir/none.backup"
+echo "$err" | lacks "the firewall allows access"
+rm "$FAR.denied"
+expect 1 "$cloud_program" backup fenced "$test_dir/none.backup"
+contains "$err" "the firewall allows access from 203.0.113.9/32 only (add this machine's IP address to"
+cloud_gone fenced
