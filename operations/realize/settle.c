@@ -16,6 +16,7 @@
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
+#include "operations/session/resources.h"
 
 int settle_note_working(struct session *session, memories_error **error)
 {
@@ -84,6 +85,22 @@ int settle_untouched(struct session *session, bool wait, memories_error **error)
     return is_cheap || unwell_is_noted(session->context->state_dir, session->id) ? assess_result(session, 0, error) : 0;
 }
 
+/* The recorded roles are those of an earlier command. The cluster may have replaced a leader that is down. */
+static void omit_unseen_leader(struct session *session)
+{
+    json_object *result = record_result(session->record);
+    const char *leader = json_get_string(result, "leader_node");
+    AUTO_JSON json_object *resources = leader ? session_recorded(session, NULL) : NULL;
+
+    json_each(resources, resource) {
+        if (text_equals(engine_node_of(session->provider, resource), leader) && session_is_unseen(session, resource)) {
+            json_object_object_del(result, "leader_node");
+            json_object_object_del(result, "follower_nodes");
+            return;
+        }
+    }
+}
+
 int settle_beside_unseen(struct session *session, json_object *previous, memories_error **error)
 {
     /* Only a running deployment is rolled back. */
@@ -101,9 +118,11 @@ int settle_beside_unseen(struct session *session, json_object *previous, memorie
     unwell_note(session->context->state_dir, session->id, true);
 
     failed = session_settle(session, status, error);
-    if (!failed && record_set_status(session->record, "degraded"))
-        return error_no_memory(error);
-    return failed;
+    if (failed)
+        return failed;
+
+    omit_unseen_leader(session);
+    return record_set_status(session->record, "degraded") ? error_no_memory(error) : 0;
 }
 
 int settle_unchecked(struct session *session, memories_error **error)

@@ -74,6 +74,21 @@ START_TEST(a_node_in_an_unknown_state_is_not_healthy)
 }
 END_TEST
 
+START_TEST(an_update_does_not_report_a_leader_whose_state_is_unknown)
+{
+    api_deploy("{fake_nodes: 3}");
+    api_lose_sight_of("node1", true);
+
+    memories_config *config = api_config("fake", "{fake_nodes: 3, update: {watch_s: 0}}");
+    memories_error *error = NULL;
+    memories_deployment *updated = memories_update(context, "one", config, 0, &error);
+    memories_config_free(config);
+
+    ck_assert_ptr_null(memories_deployment_leader_node(updated));
+    api_expect(updated, error, "degraded");
+}
+END_TEST
+
 /* A cluster that has lost one member can't spare another. */
 START_TEST(a_node_that_does_not_work_has_its_turn_first)
 {
@@ -433,6 +448,7 @@ int main(void)
     tcase_add_test(cases, nodes_take_turns);
     tcase_add_test(cases, a_topology_that_rests_is_told_before_each_turn);
     tcase_add_test(cases, a_node_in_an_unknown_state_is_not_healthy);
+    tcase_add_test(cases, an_update_does_not_report_a_leader_whose_state_is_unknown);
     tcase_add_test(cases, a_node_that_does_not_work_has_its_turn_first);
     tcase_add_test(cases, one_node_is_restarted_alone);
     tcase_add_test(cases, at_once_nothing_else_is_touched_or_waited_for);
