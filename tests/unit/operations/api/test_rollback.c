@@ -3,10 +3,12 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
 #include "tests/unit/support/api_fixture.h"
+#include "tests/unit/support/valgrind.h"
 
 static void deploy_and_update(void)
 {
@@ -90,13 +92,16 @@ static int go_to(uint32_t number, uint32_t flags)
 /* The provider gives the nodes 10 s. A version that has had these is rolled back, also if it got more. */
 START_TEST(a_time_limit_lengthens_the_wait)
 {
+    /* The limit also covers the steps before the wait, which valgrind slows down. */
+    uint32_t limit_s = is_under_valgrind() ? 90 : 20;
+    AUTO_FREE char *expected = text_format("did not become healthy within %u s", limit_s);
     AUTO_ERROR memories_error *error = NULL;
     api_deploy("{fake_nodes: 1}");
-    memories_context_set_timeout(context, 20);
+    memories_context_set_timeout(context, limit_s);
     memories_config *config = api_config("fake", "{fake_nodes: 2, fake_converge_ms: 3600000, update: {watch_s: 0}}");
     ck_assert_ptr_null(memories_update(context, "one", config, MEMORIES_ROLL_BACK_UNHEALTHY, &error));
     memories_config_free(config);
-    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "did not become healthy within 20 s"));
+    ck_assert_ptr_nonnull(strstr(memories_error_message(error), expected));
     ck_assert_str_eq(api_nodes(), "node1");
 }
 END_TEST
