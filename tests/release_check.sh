@@ -5,25 +5,22 @@
 command -v git >/dev/null || skip "git is not installed"
 [ "$(id -u)" -eq 0 ] || skip "not root"
 unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE MEMORIES_MACHINE_ROOT MEMORIES_RELEASE_DIR
-export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
+export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1 NOTES="$test_dir"
 
 commit() { git -c user.name=Ann -c user.email=ann@example.org commit -qam change; }
+stand_in() { printf '#!/bin/sh\n%s\n' "$2" | install -D /dev/stdin "$1"; }
 calls() { paste -sd, "$test_dir/calls" && rm "$test_dir/calls"; }
 
 # Stand-ins for the steps note their arguments. That for --user fails until the file "mended" exists.
 install -D -t "$test_dir/checkout/scripts" "${srcdir:-.}/scripts/release-check.sh"
 cd "$test_dir/checkout" || exit 1
 for script in run-tests.sh scripts/fresh.sh scripts/packages/check.sh; do
-    install -D /dev/stdin $script <<END
-#!/bin/sh
-echo "${script##*/} \$*" >>"$test_dir/calls"
-echo "\${REPORT:-}"
-[ "\$1" != --user ] || [ -e "$test_dir/mended" ]
-END
+    stand_in $script 'echo "${0##*/} $*" >>"$NOTES/calls"
+echo "${REPORT:-}"
+[ "$1" != --user ] || [ -e "$NOTES/mended" ]'
 done
 
 # Stand-ins for the step `portable`: the tarball, the root file system, and a build whose test of the image ends with IMAGE_CODE.
-stand_in() { printf '#!/bin/sh\n%s\n' "$2" | install -D /dev/stdin "$1"; }
 stand_in scripts/portable.sh 'mkdir "$1" && touch "$1/memories-1-linux-$(uname -m | sed s/aarch64/arm64/).tar.xz"'
 stand_in plugins/providers/local/machine/memories-machine-root 'mkdir -p "$MEMORIES_MACHINE_ROOT"'
 stand_in configure 'install -D ../run tests/run'
