@@ -66,11 +66,22 @@ static bool is_silent(const struct memories_http_response *response)
     return !response->status && response->error_code == MEMORIES_TIMEOUT && !response->sent;
 }
 
-char *admission_describe(const struct admission *admission, const char *before)
+static char *describe(const struct admission *admission, const char *before, const char *separator)
 {
     const char *advice = admission->advice;
-    return text_format("%s; the firewall allows access from %s only%s%s%s", before, admission->blocks,
+    return text_format("%s%s the firewall allows access from %s only%s%s%s", before, separator, admission->blocks,
                        advice ? " (" : "", advice ? advice : "", advice ? ")" : "");
+}
+
+char *admission_describe(const struct admission *admission, const char *before)
+{
+    return describe(admission, before, ";");
+}
+
+void admission_begin_step(struct admission *admission)
+{
+    admission->has_asked = false;
+    admission->has_met_silence = false;
 }
 
 void admission_explain(struct admission *admission, const struct memories_http_request *const *requests,
@@ -80,9 +91,14 @@ void admission_explain(struct admission *admission, const struct memories_http_r
         admission->has_asked = true;
     if (!admission || !admission->blocks)
         return;
-    for (size_t i = 0; i < count; i++)
+
+    for (size_t i = 0; i < count; i++) {
         if (requests[i]->identity)
             atomic_store(is_silent(&responses[i]) ? &admission->is_left_out : &admission->is_let_in, true);
+        else if (is_silent(&responses[i]))
+            admission->has_met_silence = true;
+    }
+
     for (size_t i = 0; !admission->is_new && !atomic_load(&admission->is_let_in) && i < count; i++) {
         if (!requests[i]->identity)
             continue;
@@ -96,8 +112,11 @@ void admission_explain(struct admission *admission, const struct memories_http_r
 
 char *admission_reason(struct admission *admission)
 {
-    if (!admission->is_new || !admission->blocks || !atomic_load(&admission->is_left_out) ||
-        atomic_load(&admission->is_let_in))
+    if (!admission->blocks || admission->is_let_in)
         return NULL;
-    return admission_describe(admission, "no node has responded to this machine");
+    if (admission->is_new)
+        return admission->is_left_out ? admission_describe(admission, "no node has responded to this machine") : NULL;
+
+    /* admission_explain has covered the requests with an identity. Any other request may be for a public port. */
+    return admission->has_met_silence ? describe(admission, "unless that port is public", ",") : NULL;
 }

@@ -187,7 +187,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
                       JSON_INT("waiting_ms", waiting.message ? now - waiting.since_ms : 0)))
             return error_no_memory(error);
         login_forget_attempts(session);
-        session->admission.has_asked = false;
+        admission_begin_step(&session->admission);
         int failed = take_step(session, steps, &answer, &waiting, error);
         if (failed)
             return failed;

@@ -42,8 +42,10 @@ int node_command_explain(struct session *session, const struct node_command *com
     (*error)->is_login_denied = login->denied && strstr(result->words, login->denied);
     (*error)->is_node_untrusted = login->untrusted && strstr(result->words, login->untrusted);
 
-    bool has_connected = (*error)->is_login_denied || (*error)->is_node_untrusted;
-    bool may_be_blocked = !has_connected && login->hint && session->admission.blocks && login_has_own_key(session);
+    /* A cloud's firewall drops packets, so any response rules it out. */
+    bool has_responded = (*error)->is_login_denied || (*error)->is_node_untrusted || session->admission.is_let_in ||
+                         strcasestr(result->words, "connection refused");
+    bool may_be_blocked = !has_responded && login->hint && session->admission.blocks && login_has_own_key(session);
     AUTO_FREE char *with_firewall = may_be_blocked ? admission_describe(&session->admission, login->hint) : NULL;
     const char *advice = with_firewall ? with_firewall : login->hint;
     error_hint(error, "%s%stest the login with: memories exec %s --node %s -- true", advice ? advice : "",

@@ -66,3 +66,21 @@ wait_until 60 healthy 3
 cloud_is '{rule[3] for rule in state["securityGroup"][0]["rules"]} - {"10.0.0.0/16"}' "{'203.0.113.3/32'}"
 expect 0 memories delete "$id"
 cloud_is state '{}'
+
+echo "a start that can't reach a site's health check names the firewall, and its advice works"
+cat >"$test_dir/site.yaml" <<'END'
+{topology: standalone, provider: aws, config: {region: us-west-2, hardware: {storage: {keep_data: false}},
+    workload: {command: [python3, -m, http.server, "8080"], ports: [8080], health: {path: /}},
+    network: {sites: [{names: [shop.test], certificate: "secret:site"}]}, update: {watch_s: 0}}}
+END
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop.test -addext subjectAltName=DNS:shop.test \
+    -keyout - -out - >"$test_dir/site.pem" 2>/dev/null
+expect 0 memories deploy "$test_dir/site.yaml" --name site --secret site="$test_dir/site.pem" --timeout 40
+expect 0 memories stop site
+move 203.0.113.4
+expect 1 memories start site --timeout 15
+contains "$err" "unless that port is public, the firewall allows access from 203.0.113.3/32 only (run \`memories update"
+expect 0 memories update site
+expect 0 memories status site --exit-code
+expect 0 memories delete site
+cloud_is state '{}'

@@ -110,6 +110,27 @@ START_TEST(a_first_deployment_tells_at_its_end)
 }
 END_TEST
 
+START_TEST(a_silent_health_check_is_explained_at_the_end_of_its_step)
+{
+    struct admission admission = learnt(records[1].record, false);
+    const struct memories_http_request check = { .size = sizeof check };
+    const struct memories_http_request *requests[] = { &check };
+    struct memories_http_response response = silence;
+    admission_explain(&admission, requests, &response, 1);
+
+    char *reason = admission_reason(&admission);
+    ck_assert_str_eq(reason, "unless that port is public, the firewall allows access from 198.51.100.7/32 only "
+                             "(add this machine's IP address to `network.operators`)");
+    free(reason);
+
+    admission_begin_step(&admission);
+    response = (struct memories_http_response){ .status = 503 };
+    admission_explain(&admission, requests, &response, 1);
+    ck_assert_ptr_null(admission_reason(&admission));
+    admission_clear(&admission);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("admission");
@@ -118,6 +139,7 @@ int main(void)
     tcase_add_test(tests, an_update_lets_in_nobody_whose_address_is_not_asked_for);
     tcase_add_test(tests, who_took_a_request_is_reached);
     tcase_add_test(tests, a_first_deployment_tells_at_its_end);
+    tcase_add_test(tests, a_silent_health_check_is_explained_at_the_end_of_its_step);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
