@@ -1,4 +1,5 @@
 /* handover.c - moves the name, the addresses and the users between the two deployments, see steps.h */
+#include "common/base/array.h"
 #include "core/base/json.h"
 #include "operations/blueprint/used.h"
 #include "operations/change/users.h"
@@ -172,8 +173,10 @@ int handover_reinstate_target(struct migration *migration, memories_error **erro
     session_printf(target, MEMORIES_EVENT_PHASE, "migrate", "starting %s again, because the old deployment is deleted",
                    target->id);
 
-    json_object_object_del(migration->journal, "has_writes");
-    json_object_object_del(migration->journal, "backup");
+    static const char *const outdated[] = { "has_writes", "backup", "pause_ms", "status" };
+    array_each(outdated, ARRAY_COUNT(outdated), key)
+        json_object_object_del(migration->journal, *key);
+
     return FIRST_FAILURE(set_yielded(target, false, error), session_set_goal(target, "running", "resuming", error),
                          handover_enter(migration, MIGRATION_START, error));
 }

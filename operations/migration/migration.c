@@ -3,6 +3,7 @@
 #include "core/base/json.h"
 #include "operations/backup/restore.h"
 #include "operations/converge/admit.h"
+#include "operations/converge/replacement.h"
 #include "operations/migration/steps.h"
 #include "operations/node/watchdog.h"
 #include "operations/record/find.h"
@@ -105,15 +106,21 @@ static void leave_to_user(struct migration *migration, int code, memories_error 
         restore_end(target, NULL);
 
     const char *id = target->id;
-    bool has_writes = forward_may_have_writes(migration);
     bool takes_update = !pending_get(target->record, PENDING_RESTORING);
     AUTO_FREE char *update = takes_update ? text_format(", if necessary with `memories update %s FILE`", id) : NULL;
+
     memories_error *outcome = NULL;
-    error_set(&outcome, code, "the migration is not rolled back, because %s may have accepted writes",
-              uses_name_of(target->record));
-    error_hint(&outcome,
-               "roll back with: memories migrate %s %s; or remove the cause%s, and finish with: memories resume %s", id,
-               has_writes ? "--undo --allow-data-loss" : "--undo", update ? update : "", id);
+    if (migration->source) {
+        const char *options = forward_may_have_writes(migration) ? "--undo --allow-data-loss" : "--undo";
+        error_set(&outcome, code, "the migration is not rolled back, because %s may have accepted writes",
+                  uses_name_of(target->record));
+        error_hint(&outcome,
+                   "roll back with: memories migrate %s %s; or remove the cause%s, and finish with: memories resume %s",
+                   id, options, update ? update : "", id);
+    } else {
+        error_set(&outcome, code, "the migration is not rolled back, because the old deployment is deleted");
+        error_hint(&outcome, "remove the cause%s, and finish with: memories resume %s", update ? update : "", id);
+    }
     error_chain(error, outcome);
 }
 
@@ -126,10 +133,15 @@ static void report_failed_undo(const struct migration *migration, int code, memo
     error_set(&outcome, code, "the rollback of the migration is not finished, so the deployment may be down");
     if (backup)
         error_cause(&outcome, "the data of the new deployment is saved in %s", backup);
-    error_hint(&outcome,
-               "fix the cause, and run `memories resume %s`; or give up the old deployment with `memories delete %s`, "
-               "and start the new one again with `memories resume %s`",
-               source, source, target);
+
+    bool has_source_failed = phase_of(migration) == MIGRATION_RETURN && code != MEMORIES_CANCELLED;
+    if (has_source_failed)
+        error_hint(&outcome,
+                   "fix the cause, and run `memories resume %s`; or delete the old deployment and its data with "
+                   "`memories delete %s`, and start the new one again with `memories resume %s`",
+                   source, source, target);
+    else
+        error_hint(&outcome, "continue with: memories resume %s", source);
     error_chain(error, outcome);
 }
 
@@ -137,23 +149,24 @@ static void report_failed_undo(const struct migration *migration, int code, memo
 static void handle_failure(struct migration *migration, int code, memories_error **error)
 {
     struct session *source = migration->source;
-    if (code == MEMORIES_BUSY || !source)
+    struct session *any = source ? source : migration->target;
+    if (code == MEMORIES_BUSY)
         return;
-    if (is_undoing(migration) && migration->target)
+    if (is_undoing(migration) && source && migration->target)
         report_failed_undo(migration, code, error);
     if (phase_of(migration) > MIGRATION_FINISH)
         return;
 
-    context_hold_cancel(source->context);
-    session_set_timeout(source, 0);
+    context_hold_cancel(any->context);
+    session_set_timeout(any, 0);
     if (migration->target)
         session_adopt_limit(migration->target);
 
-    if (is_before_finish(migration) && !forward_may_have_writes(migration))
+    if (source && is_before_finish(migration) && !forward_may_have_writes(migration))
         roll_back(migration, code, error);
     else if (migration->target)
         leave_to_user(migration, code, error);
-    context_release_cancel(source->context);
+    context_release_cancel(any->context);
 }
 
 /* Returns the record of the deployment that serves. */
@@ -265,11 +278,16 @@ static int open_recorded(struct migration *migration, struct session *session, s
 
 static int refuse_without_source(const struct migration *migration, memories_error **error)
 {
-    return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "if you need the old deployment's data, deploy a backup: memories deploy --from FILE --name "
-                           "NEW",
-                           "the old deployment %s, from which %s was migrated, has been deleted",
-                           json_get_string(migration->journal, "source"), migration->target->id);
+    const char *target = migration->target->id;
+    error_set(error, MEMORIES_NOT_FOUND, "the old deployment %s, from which %s was migrated, has been deleted",
+              json_get_string(migration->journal, "source"), target);
+
+    if (is_undoing(migration))
+        error_hint(error, "start the new deployment again with: memories resume %s", target);
+    else
+        error_hint(error,
+                   "if you need the old deployment's data, deploy a backup: memories deploy --from FILE --name NEW");
+    return MEMORIES_NOT_FOUND;
 }
 
 /* A migration can only go on towards a deployment that still exists. */
@@ -333,8 +351,25 @@ static int refuse_stopped_target(const struct migration *migration, memories_err
     return MEMORIES_CONFLICT;
 }
 
+static int refuse_lost_source(struct session *source, json_object *resources, memories_error **error)
+{
+    json_object *record = source->record;
+    AUTO_JSON json_object *losses =
+        replacement_losses_of(source, record_spec(record), record_resources(record), resources, error);
+    if (!json_count(losses))
+        return losses ? 0 : MEMORIES_FAILED;
+
+    json_object *loss = json_at(losses, 0);
+    error_set(error, MEMORIES_CONFLICT,
+              "the old deployment %s has lost its data, so the migration can't be undone; nothing was changed",
+              source->id);
+    error_cause(error, "%s %s", json_get_string(loss, "node"), json_get_string(loss, "reason"));
+    error_hint(error, "keep the new deployment, or deploy a backup: memories deploy --from FILE --name NEW");
+    return MEMORIES_CONFLICT;
+}
+
 /* An undo first stops the target, so a source that can't start would leave the clients without a server. */
-static int refuse_unreachable_source(const struct migration *migration, memories_error **error)
+static int refuse_unusable_source(const struct migration *migration, memories_error **error)
 {
     struct session *source = migration->source;
     AUTO_JSON json_object *resources = session_probe(source, NULL, error);
@@ -353,7 +388,7 @@ static int refuse_unreachable_source(const struct migration *migration, memories
                    source->id);
         return MEMORIES_CONFLICT;
     }
-    return 0;
+    return refuse_lost_source(source, resources, error);
 }
 
 static int turn_back(struct migration *migration, uint32_t flags, memories_error **error)
@@ -382,7 +417,7 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
     if (loses_writes && record_has_goal(migration->target->record, "stopped"))
         return refuse_stopped_target(migration, error);
 
-    int failed = phase >= MIGRATION_START ? refuse_unreachable_source(migration, error) : 0;
+    int failed = phase >= MIGRATION_START ? refuse_unusable_source(migration, error) : 0;
     if (failed)
         return failed;
     if (is_before_finish(migration) && !loses_writes)

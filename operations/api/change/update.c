@@ -19,8 +19,10 @@
 #include "operations/packing/packing.h"
 #include "operations/preview/service_changes.h"
 #include "operations/record/find.h"
+#include "operations/record/migration.h"
 #include "operations/session/events.h"
 #include "operations/session/lease.h"
+#include "operations/session/options.h"
 #include "operations/session/protection.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
@@ -153,8 +155,12 @@ static memories_deployment *update_locked(struct session *session, memories_conf
         return NULL;
     if (check_protection(session, config, wanted, error))
         return NULL;
-    if (!record_is_at_rest(session->record) && changes_only_protection(session, config, wanted))
+
+    bool is_blocked = !record_is_at_rest(session->record) || migration_refuse_work(session->record, NULL);
+    if (is_blocked && changes_only_protection(session, config, wanted))
         return set_protection(session, wanted, error);
+    if (migration_refuse_work(session->record, error))
+        return NULL;
 
     AUTO_JSON json_object *drift = NULL;
     if (flags & MEMORIES_REPAIR && find_drift(session, &drift, error))
@@ -202,7 +208,13 @@ memories_deployment *memories_update(memories_context *context, const char *id, 
     AUTO_CONFIG memories_config *config = config_copy(given, error);
     AUTO_JSON json_object *wanted = NULL;
     AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
-    if (!session || session_lock(session, error) || session_refuse_deleted(session, error))
+    if (!session)
+        return NULL;
+
+    /* A migration bars other updates, but a protected deployment that it has retired must remain deletable. */
+    if (changes_only_protection(session, config, wanted))
+        session_pass_migration(session);
+    if (session_lock(session, error) || session_refuse_deleted(session, error))
         return NULL;
     if (!(flags & MEMORIES_ALLOW_DOWNGRADE) && versions_check(session, error))
         return NULL;

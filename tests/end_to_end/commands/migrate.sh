@@ -87,6 +87,21 @@ for verb in start heal restart resume 'update --set update.watch_s=1'; do
 done
 expect 0 memories backup notes-previous previous.backup
 
+echo "its protection can still be changed"
+expect 0 memories update notes-previous --set protect=true
+expect 1 memories delete notes-previous
+contains "$err" "--set protect=false"
+expect 0 memories update notes-previous --set protect=false
+deployments_are "app standalone running" "notes consensus running" "notes-previous standalone stopped"
+
+echo "there is no way back to a node that is lost"
+node=$MEMORIES_STATE_DIR/local/$(memories show notes-previous --json | jq -r .deployment_id)/nodes/node1
+mv "$node" lost-node
+expect 1 memories migrate notes --undo --allow-data-loss
+contains "$err" "has lost its data, so the migration can't be undone; nothing was changed"
+spaces_are_served
+mv lost-node "$node"
+
 echo "going back saves later writes, up to the last one, in a backup"
 remember later 'Written to the cluster'
 expect 1 memories migrate notes --undo
@@ -134,8 +149,13 @@ expect 0 memories migrate notes three.yaml --set consensus.min_nodes=1 --set con
 contains "$err" "converting a copy of the notes"
 echo "$err" | finds "writes.* pause"
 
-echo "if the old deployment can't start, the new one can serve again"
+echo "if the new deployment can't be stopped, nothing suggests deleting the old one"
 remember latest 'Written before an undo that fails'
+expect 1 memories migrate notes --undo --allow-data-loss --fault provider-local:power:1:denied
+contains "$err" "the rollback of the migration is not finished"
+echo "$err" | lacks "memories delete"
+
+echo "if the old deployment can't start, the new one can serve again"
 expect 1 memories migrate notes --undo --allow-data-loss --fault standalone:converge:1:failed
 previous=$(memories show notes --json | jq -r .deployment_id)
 current=$(memories show notes-next-2 --json | jq -r .deployment_id)
@@ -144,7 +164,18 @@ contains "$err" "$MEMORIES_STATE_DIR/undone/$current.backup"
 contains "$err" "memories delete $previous"
 expect 1 memories start "$current"
 contains "$err" "the rollback of the migration of $current is not finished"
+expect 0 memories update "$previous" --set protect=true
+expect 0 memories update "$previous" --set protect=false
 expect 0 memories delete "$previous" notes-next
+expect 4 memories migrate "$current" --undo --allow-data-loss
+contains "$err" "memories resume $current"
+
+echo "if that start fails too, the new deployment can be repaired"
+for _ in 1 2; do
+    expect 1 memories resume "$current" --fault consensus:converge:1:failed
+    echo "$err" | lacks -e "--undo"
+done
+expect 0 memories heal "$current"
 expect 0 memories resume "$current"
 deployments_are "app standalone running" "notes consensus running"
 equal "$(call GET /v1/memories/latest)" 200
@@ -152,5 +183,6 @@ remember returned 'Written after the return to the cluster'
 spaces_are_served
 app_reaches_notes
 expect 4 memories migrate notes --undo --allow-data-loss
+contains "$err" "memories deploy --from FILE"
 expect 0 memories restart notes
 spaces_are_served
