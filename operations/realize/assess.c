@@ -18,6 +18,7 @@
 #include "operations/status/inspect.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
+#include "operations/status/roles.h"
 #include "operations/uses/uses.h"
 
 /* A workload can pass its health check before its database accepts connections. */
@@ -262,7 +263,9 @@ int assess_result(struct session *session, int64_t recovery_ms, memories_error *
     AUTO_JSON json_object *resources = session_recorded(session, NULL);
     AUTO_JSON json_object *status = resources ? assess_recovered(session, resources, recovery_ms) : NULL;
     assess_warn(session, status);
-    return record_set_status(session->record, assess_summary(status)) ? error_no_memory(error) : 0;
+    if (roles_refresh(session->record, status) || record_set_status(session->record, assess_summary(status)))
+        return error_no_memory(error);
+    return 0;
 }
 
 int assess_adopted(struct session *session, memories_error **error)

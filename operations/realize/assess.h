@@ -14,7 +14,7 @@ json_object *assess_deployment(struct session *session, json_object *resources, 
  * deployment has, and warns of each fault. address_checks: the result of traffic_await_addresses. */
 json_object *assess_converged(struct session *session, json_object *address_checks, memories_error **error);
 
-/* For work that ends without converging: puts the verdict into the session's copy of a "running" record.
+/* For work that ends without converging: puts the verdict and the roles into the session's copy of a "running" record.
  * recovery_ms: how long the service may take to recover from that work. */
 int assess_result(struct session *session, int64_t recovery_ms, memories_error **error);
 /* The same for a record that was just recovered. It checks as much as `show` does. */

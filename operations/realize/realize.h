@@ -31,7 +31,8 @@ int renew_finish_rotation(struct session *session, memories_error **error);
 
 /* Such an update may be what a heal needs first, as when it adds a spare machine. This changes the resources that
  * belong to no node; the members that were healthy have to stay so. If all nodes are seen, or one has to change, it
- * does nothing, and session->command.passes_unseen is false. former: the record before the update. */
-int unseen_pass_by(struct session *session, json_object *former, memories_error **error);
+ * does nothing, and session->command.passes_unseen is false. former: the record before the update. *seen: gets the
+ * topology's status before the changes, if that is available; a new reference, also after an error. */
+int unseen_pass_by(struct session *session, json_object *former, json_object **seen, memories_error **error);
 
 #endif

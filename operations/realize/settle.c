@@ -3,7 +3,6 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/store/resource.h"
 #include "operations/backup/restore.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/traffic.h"
@@ -16,7 +15,7 @@
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
-#include "operations/session/resources.h"
+#include "operations/status/roles.h"
 
 int settle_note_working(struct session *session, memories_error **error)
 {
@@ -85,27 +84,12 @@ int settle_untouched(struct session *session, bool wait, memories_error **error)
     return is_cheap || unwell_is_noted(session->context->state_dir, session->id) ? assess_result(session, 0, error) : 0;
 }
 
-/* The recorded roles are those of an earlier command. The cluster may have replaced a leader that is down. */
-static void omit_unseen_leader(struct session *session)
-{
-    json_object *result = record_result(session->record);
-    const char *leader = json_get_string(result, "leader_node");
-    AUTO_JSON json_object *resources = leader ? session_recorded(session, NULL) : NULL;
-
-    json_each(resources, resource) {
-        if (text_equals(engine_node_of(session->provider, resource), leader) && session_is_unseen(session, resource)) {
-            json_object_object_del(result, "leader_node");
-            json_object_object_del(result, "follower_nodes");
-            return;
-        }
-    }
-}
-
 int settle_beside_unseen(struct session *session, json_object *previous, memories_error **error)
 {
     /* Only a running deployment is rolled back. */
     const char *status = session->options.reason == FOR_ROLL_BACK ? "running" : record_status(previous);
-    int failed = unseen_pass_by(session, previous, error);
+    AUTO_JSON json_object *seen = NULL;
+    int failed = unseen_pass_by(session, previous, &seen, error);
     if (failed || !session->command.passes_unseen)
         return failed;
 
@@ -121,8 +105,9 @@ int settle_beside_unseen(struct session *session, json_object *previous, memorie
     if (failed)
         return failed;
 
-    omit_unseen_leader(session);
-    return record_set_status(session->record, "degraded") ? error_no_memory(error) : 0;
+    if (roles_refresh(session->record, seen) || record_set_status(session->record, "degraded"))
+        return error_no_memory(error);
+    return 0;
 }
 
 int settle_unchecked(struct session *session, memories_error **error)

@@ -75,7 +75,7 @@ static int check_members(struct session *session, json_object *resources, json_o
     return 0;
 }
 
-int unseen_pass_by(struct session *session, json_object *former, memories_error **error)
+int unseen_pass_by(struct session *session, json_object *former, json_object **seen, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
     if (!resources)
@@ -86,11 +86,14 @@ int unseen_pass_by(struct session *session, json_object *former, memories_error 
     AUTO_JSON json_object *nodes = json_index(resources, "node");
     if (!nodes)
         return error_no_memory(error);
-    AUTO_JSON json_object *before =
-        session->options.reason == FOR_UPDATE ? session_topology_status(session, resources, NULL, NULL) : NULL;
+
+    *seen = session_topology_status(session, resources, NULL, NULL);
     const struct engine_exceptions except = { .nodes = nodes };
     int failed = session_set_pending(session, PENDING_SHIPPED, json_ref(pending_get(former, PENDING_SHIPPED)), error);
     if (!failed)
         failed = session_run_engine_except(session, record_resources(session->record), false, &except, error);
-    return failed || !before ? failed : check_members(session, resources, json_get_array(before, "members"), error);
+    if (failed || !*seen || session->options.reason != FOR_UPDATE)
+        return failed;
+
+    return check_members(session, resources, json_get_array(*seen, "members"), error);
 }

@@ -15,6 +15,7 @@ operations_sources += \
 	%D%/programs.c %D%/programs.h \
 	%D%/renewal_info.c \
 	%D%/report.h \
+	%D%/roles.c %D%/roles.h \
 	%D%/site_probe.c %D%/site_probe.h \
 	%D%/site_status.c \
 	%D%/unattended.c

@@ -18,7 +18,8 @@
  *
  * It lets nodes go after fake_release_ms, all at once or, with fake_release_one, one in each call; its messages tell
  * what it was asked. It refuses a check when fake_release_refused is set, and with fake_release_reunites the first one;
- * it fails while the file fake_release_file is there. With MEMORIES_FAKE_RESTS in the environment it says `rests`.
+ * it fails while the file fake_release_file is there. With fake_release_loses, a check reports a loss of data.
+ * With MEMORIES_FAKE_RESTS in the environment it says `rests`.
  *
  * Compiled with FAKE_FIXED it is topology "fixed": no node comes or goes, and no service is restarted.
  */
@@ -48,6 +49,7 @@ static const char description[] =
     "  \"fake_services\": {\"type\": \"array\"},"
     "  \"fake_result\": {\"type\": \"object\"},"
     "  \"fake_release_ms\": {\"type\": \"integer\", \"minimum\": 0},"
+    "  \"fake_release_loses\": {\"type\": \"boolean\"},"
     "  \"fake_release_one\": {\"type\": \"boolean\"},"
     "  \"fake_release_refused\": {\"type\": \"boolean\"},"
     "  \"fake_release_reunites\": {\"type\": \"boolean\"},"
@@ -186,9 +188,10 @@ static int32_t fake_plan(struct memories_call *call, const char *request)
 {
     /* What the other slots have to know comes to them in the spec. */
     static const char *const keys[] = {
-        "fake_converge_ms",     "fake_patience_ms",      "fake_release_ms",   "fake_release_one",
-        "fake_release_refused", "fake_release_reunites", "fake_release_file", "fake_services",
-        "fake_result",          "fake_progress",         "services",          "monitoring"
+        "fake_converge_ms",   "fake_patience_ms",     "fake_release_ms",       "fake_release_one",
+        "fake_release_loses", "fake_release_refused", "fake_release_reunites", "fake_release_file",
+        "fake_services",      "fake_result",          "fake_progress",         "services",
+        "monitoring"
     };
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of plan");
     if (!document)
@@ -279,6 +282,14 @@ static int add_member(json_object *members, json_object *node)
            json_set_string(member, "address", json_get_string(json_get_object(node, "outputs"), "address"));
 }
 
+static const char *find_leader(json_object *nodes)
+{
+    json_each(nodes, node)
+        if (json_says(node, "state", "ready") && !json_get_bool(node, "unseen", false))
+            return json_get_string(node, "name");
+    return NULL;
+}
+
 static int32_t fake_status(struct memories_call *call, const char *request)
 {
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of status");
@@ -294,9 +305,8 @@ static int32_t fake_status(struct memories_call *call, const char *request)
                                  ready == count ? "running"
                                  : ready        ? "degraded"
                                                 : "stopped") ||
-                 json_set_string(result, "leader", ready ? json_get_string(json_at(nodes, 0), "name") : NULL) ||
-                 json_set_int(result, "term", 1) || json_set_int(result, "committed_index", 1) ||
-                 json_set_int(result, "applied_index", 1);
+                 json_set_string(result, "leader", find_leader(nodes)) || json_set_int(result, "term", 1) ||
+                 json_set_int(result, "committed_index", 1) || json_set_int(result, "applied_index", 1);
     for (size_t i = 0; !failed && i < count; i++)
         failed = add_member(members, json_at(nodes, i));
     json_object *spec = json_get_object(document, "spec"), *services = json_get(spec, "fake_services");
@@ -353,6 +363,9 @@ static int32_t fake_release(struct memories_call *call, const char *request)
                  json_set_int(answer, "poll_after_ms", 2);
     for (size_t i = 0; !failed && i < free_now; i++)
         failed = json_add(released, json_ref(json_at(leaving, i)));
+    if (!failed && is_check && json_get_bool(spec, "fake_release_loses", false))
+        failed = json_add_object(json_set_new_array(answer, "data_loss"), JSON_REF("node", json_at(leaving, 0)),
+                                 JSON_TEXT("reason", "it has the only copy"));
     return failed ? plugin_no_memory(call) : plugin_result(call, STEAL(answer));
 }
 #endif

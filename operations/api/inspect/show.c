@@ -23,10 +23,12 @@
 #include "operations/session/filter.h"
 #include "operations/session/recorded_plugin.h"
 #include "operations/session/resources.h"
+#include "operations/session/topology_request.h"
 #include "operations/status/disk_space.h"
 #include "operations/status/inspect.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
+#include "operations/status/roles.h"
 #include "operations/uses/uses.h"
 
 /* The status that the nodes' states tell, for a deployment that nobody works on. */
@@ -122,12 +124,35 @@ static bool seems_well(struct session *session, json_object *resources)
            !unwell_is_noted(session->context->state_dir, session->id) && programs_all_run(session, resources);
 }
 
+/* A failed node makes a deployment degraded without a request to the topology, and that node may have been the leader.
+ * status: NULL unless the topology was asked. */
+static int refresh_roles(struct session *session, json_object *resources, const char *word, json_object *status)
+{
+    if (status)
+        return roles_refresh(session->record, status);
+
+    bool can_ask = !session->plugins.missing && session->topology->ops.topology.status;
+    if (!can_ask || !text_equals(word, "degraded") || !roles_are_recorded(session->record))
+        return 0;
+
+    AUTO_JSON json_object *answer = session_topology_status(session, resources, NULL, NULL);
+    return roles_refresh(session->record, answer);
+}
+
 memories_deployment *show_deployment(struct session *session, json_object **verdict, memories_error **error)
 {
     AUTO_JSON json_object *resources = ask_provider(session, NULL, error);
     if (!resources || record_note_client(session->record, session->secrets, error))
         return NULL;
-    return outcome_details(session->record, judged_status(session, resources, verdict), resources, error);
+
+    AUTO_JSON json_object *status = NULL;
+    const char *word = judged_status(session, resources, &status);
+    if (refresh_roles(session, resources, word, status))
+        return error_null(error);
+
+    if (verdict)
+        *verdict = STEAL(status);
+    return outcome_details(session->record, word, resources, error);
 }
 
 /* Without the provider, the states of the resources are unknown. */

@@ -7,6 +7,7 @@
 #include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/json.h"
 #include "tests/unit/support/api_fixture.h"
 
 static void restart(const char *const *nodes)
@@ -74,18 +75,54 @@ START_TEST(a_node_in_an_unknown_state_is_not_healthy)
 }
 END_TEST
 
-START_TEST(an_update_does_not_report_a_leader_whose_state_is_unknown)
+static memories_deployment *update_to(const char *body)
+{
+    memories_config *config = api_config("fake", body);
+    memories_deployment *updated = memories_update(context, "one", config, 0, NULL);
+    memories_config_free(config);
+    return updated;
+}
+
+/* followers: as JSON. NULL for both: the result has no roles. */
+static void expect_roles(memories_deployment *result, const char *leader, const char *followers)
+{
+    ck_assert_ptr_nonnull(result);
+    AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(result));
+    json_object *listed = json_object_object_get(json, "follower_nodes");
+
+    ck_assert_pstr_eq(memories_deployment_leader_node(result), leader);
+    ck_assert_pstr_eq(listed ? json_object_to_json_string_ext(listed, JSON_C_TO_STRING_PLAIN) : NULL, followers);
+    memories_deployment_free(result);
+}
+
+START_TEST(an_update_beside_an_unseen_leader_reports_its_successor)
 {
     api_deploy("{fake_nodes: 3}");
     api_lose_sight_of("node1", true);
+    expect_roles(update_to("{fake_nodes: 3, update: {watch_s: 0}}"), "node2", "[\"node1\",\"node3\"]");
+}
+END_TEST
 
-    memories_config *config = api_config("fake", "{fake_nodes: 3, update: {watch_s: 0}}");
-    memories_error *error = NULL;
-    memories_deployment *updated = memories_update(context, "one", config, 0, &error);
-    memories_config_free(config);
+START_TEST(an_update_that_touches_no_node_reports_the_current_leader)
+{
+    api_deploy("{fake_nodes: 2, fake_result: {leader: node2}}"); /* `converge` still reports node1 */
+    expect_roles(update_to("{fake_nodes: 2, fake_result: {leader: node2}, protect: true}"), "node2", "[\"node1\"]");
+}
+END_TEST
 
-    ck_assert_ptr_null(memories_deployment_leader_node(updated));
-    api_expect(updated, error, "degraded");
+/* Programs for earlier releases expect a leader. */
+START_TEST(show_reports_the_current_leader_or_none)
+{
+    bool is_strict = _i;
+    api_deploy(is_strict ? "{fake_nodes: 2, defaults: \"1.2\"}" : "{fake_nodes: 2}");
+    api_switch_off("node2");
+    expect_roles(memories_show(context, "one", NULL), "node1", "[\"node2\"]");
+
+    api_lose_sight_of("node1", true);
+    expect_roles(memories_show(context, "one", NULL), is_strict ? NULL : "node1", is_strict ? NULL : "[\"node2\"]");
+
+    api_lose_sight_of("node2", false);
+    expect_roles(memories_show(context, "one", NULL), "node2", "[\"node1\"]");
 }
 END_TEST
 
@@ -448,7 +485,9 @@ int main(void)
     tcase_add_test(cases, nodes_take_turns);
     tcase_add_test(cases, a_topology_that_rests_is_told_before_each_turn);
     tcase_add_test(cases, a_node_in_an_unknown_state_is_not_healthy);
-    tcase_add_test(cases, an_update_does_not_report_a_leader_whose_state_is_unknown);
+    tcase_add_test(cases, an_update_beside_an_unseen_leader_reports_its_successor);
+    tcase_add_test(cases, an_update_that_touches_no_node_reports_the_current_leader);
+    tcase_add_loop_test(cases, show_reports_the_current_leader_or_none, 0, 2);
     tcase_add_test(cases, a_node_that_does_not_work_has_its_turn_first);
     tcase_add_test(cases, one_node_is_restarted_alone);
     tcase_add_test(cases, at_once_nothing_else_is_touched_or_waited_for);
