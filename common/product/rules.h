@@ -37,6 +37,7 @@
 #define RULE_STRICT_STATUS "strict_status"
 #define RULE_REFUSE_OLDER_STATE "refuse_older_state"
 #define RULE_BIND_VOLUMES "bind_volumes"
+#define RULE_HEAL_NEEDS_CONSENT "heal_needs_consent"
 #define RULE_FORGET_NEEDS_COUNT "forget_needs_count"
 #define RULE_REFUSE_EMPTY_FILTERS "refuse_empty_filters"
 #define RULE_IMPORT_CONVERTS_NUMBERS "import_converts_numbers"

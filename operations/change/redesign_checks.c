@@ -1,6 +1,7 @@
 /* redesign_checks.c - what an update must not do to nodes and their data, see redesign_checks.h */
 #include "operations/change/redesign_checks.h"
 
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/successors.h"
@@ -92,6 +93,21 @@ static int check_joining(struct redesign *redesign, memories_error **error)
     return watch_refuse_given_up(session, NULL, NULL, error);
 }
 
+/* The advice for data that only one node has. NULL: the loss needs no further consent. */
+static const char *default_rescue(const struct redesign *redesign)
+{
+    const struct update *update = &redesign->update;
+    if (update->force_new_cluster)
+        return NULL;
+    if (update->forgets)
+        return "if the node may become reachable again, wait for it; otherwise make sure that you have a backup";
+
+    bool is_unnamed = update->reason == FOR_HEAL && !update->renewed;
+    if (is_unnamed && later_rule_applies(record_spec(redesign->session->record), RULE_HEAL_NEEDS_CONSENT))
+        return "if the node's disk still exists, copy the data from it; otherwise make sure that you have a backup";
+    return NULL;
+}
+
 /* Whether the nodes that leave can do so. */
 static int check_leaving(struct redesign *redesign, bool is_allowed, memories_error **error)
 {
@@ -106,12 +122,8 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
                                        update->force_new_cluster, keeps_data, redesign->losses, error);
     if (failed || is_allowed)
         return failed;
-    /* A node that is given up may only be out of reach for a while, so none of its data go without consent. */
-    const char *rescue =
-        update->forgets && !update->force_new_cluster
-            ? "if the node may become reachable again, wait for it; otherwise make sure that you have a "
-              "backup"
-            : NULL;
+
+    const char *rescue = default_rescue(redesign);
     failed = copies_require_consent(redesign->losses, rescue, error);
     return failed ? failed : copies_require_consent(update->losses, rescue, error);
 }

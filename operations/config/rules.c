@@ -171,6 +171,14 @@ const struct rule default_rules[] = {
         .with = "in a swarm, a service with a volume must be bound to one node, or run on every node",
     },
     {
+        .name = RULE_HEAL_NEEDS_CONSENT,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_VOLUMES,
+        .is_protection = true,
+        .without = "`heal` replaces a lost or broken node that has a volume's only copy, with a warning",
+        .with = "`heal` replaces a node that has a volume's only copy only with `--node` or `--allow-data-loss`",
+    },
+    {
         .name = RULE_FORGET_NEEDS_COUNT,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_SERVER,

@@ -11,6 +11,7 @@ cat >"$test_dir/swarm.yaml" <<'END'
 topology: swarmed
 provider: local
 config:
+  defaults: "1.2"
   swarm: {manager_nodes: 1, worker_nodes: 2}
   services:
     - {name: store, image: memories-server, replicas: 1, volumes: [{name: kept, path: /kept}], placement: {node: worker-1}}
@@ -43,3 +44,8 @@ agent_start
 await_remark swarm "replace the node with: memories heal $id --node worker-1"
 equal "$(count_commands swarm heal)" 1
 agent_stop
+
+# Nor does a person's `heal` that names no node.
+expect 1 memories heal swarm
+contains "$err" "the volume kept is on this node only"
+expect 0 memories heal swarm --allow-data-loss

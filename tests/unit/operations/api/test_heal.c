@@ -57,6 +57,31 @@ START_TEST(what_is_lost_is_made_anew)
 }
 END_TEST
 
+START_TEST(an_only_copy_needs_consent_from_the_defaults_1_2_on)
+{
+    api_deploy("{fake_nodes: 3, fake_release_loses: true, defaults: \"1.2\"}");
+    api_break("node2");
+
+    memories_error *error = NULL;
+    memories_deployment *healed = heal(NULL, NULL, &error);
+    api_expect_error(healed, error, MEMORIES_CONFLICT, "node2 would be replaced, and its data would be lost",
+                     "if the node's disk still exists, copy the data from it; otherwise make sure that you have a "
+                     "backup; then add --allow-data-loss");
+    ck_assert_str_eq(api_events(), "");
+
+    expect_healed((const char *[]){ "node2", NULL }, NULL);
+}
+END_TEST
+
+START_TEST(an_only_copy_needs_no_consent_with_earlier_defaults)
+{
+    api_deploy("{fake_nodes: 3, fake_release_loses: true}");
+    api_break("node2");
+    expect_healed(NULL, NULL);
+    ck_assert_str_eq(api_nodes(), "node1 node2 node3");
+}
+END_TEST
+
 /* The private key of a node or the client. */
 static char *key_of(const char *holder)
 {
@@ -97,8 +122,7 @@ START_TEST(who_is_named_is_made_anew)
     ck_assert_str_ne(api_instance("node1"), first);
     ck_assert_str_eq(api_instance("node2"), second);
     /* They come after those that were there. */
-    ck_assert_str_eq(api_joined(),
-                     "{\"node1\":[\"node2\",\"node1\"],\"node3\":[\"node2\",\"node1\",\"node3\"]}");
+    ck_assert_str_eq(api_joined(), "{\"node1\":[\"node2\",\"node1\"],\"node3\":[\"node2\",\"node1\",\"node3\"]}");
 }
 END_TEST
 
@@ -152,8 +176,9 @@ START_TEST(a_new_cluster_is_forced_by_name)
     api_lose("node1");
     expect_healed(NULL, "node2");
     const char *events = api_events();
-    ck_assert_msg(strstr(events, "release: heal: node1 node3 of node1 node2 node3 witness1 witness2, node2 begins anew\n"),
-                  "%s", events);
+    ck_assert_msg(
+        strstr(events, "release: heal: node1 node3 of node1 node2 node3 witness1 witness2, node2 begins anew\n"), "%s",
+        events);
     ck_assert_str_eq(api_nodes(), "node1 node2 node3 witness1 witness2");
     ck_assert_str_eq(api_instance("node2"), survivor);
     ck_assert_str_eq(api_instance("witness1"), witness);
@@ -319,6 +344,8 @@ int main(void)
     tcase_set_timeout(test_case, 60);
     tcase_add_test(test_case, what_is_well_is_left_alone);
     tcase_add_loop_test(test_case, what_is_lost_is_made_anew, 0, 2);
+    tcase_add_test(test_case, an_only_copy_needs_consent_from_the_defaults_1_2_on);
+    tcase_add_test(test_case, an_only_copy_needs_no_consent_with_earlier_defaults);
     tcase_add_loop_test(test_case, who_is_made_anew_gets_a_new_key, 0, 2);
     tcase_add_test(test_case, who_is_named_is_made_anew);
     tcase_add_test(test_case, who_is_not_named_is_not_let_go);
