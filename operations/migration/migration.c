@@ -11,6 +11,7 @@
 #include "operations/session/filter.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
+#include "operations/session/protection.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
 #include "operations/uses/uses.h"
@@ -46,6 +47,56 @@ static int take_phases(struct migration *migration, memories_error **error)
     return failed;
 }
 
+/* ---- Whether there is a way back ---- */
+
+static int refuse_unseen_source(const struct migration *migration, json_object *resources, memories_error **error)
+{
+    const char *id = migration->source->id;
+    json_each(resources, resource) {
+        if (!resource_is_unseen(resource))
+            continue;
+
+        error_set(error, MEMORIES_CONFLICT,
+                  "the old deployment %s can't be reached, so the migration can't be undone; nothing was changed", id);
+        error_cause(error, "the state of %s is unknown", resource_key(resource));
+        error_hint(error, "repeat this command when its machine responds; for details, run: memories status %s", id);
+        return MEMORIES_CONFLICT;
+    }
+    return 0;
+}
+
+static int refuse_lost_source(const struct migration *migration, json_object *resources, memories_error **error)
+{
+    struct session *source = migration->source;
+    AUTO_JSON json_object *losses =
+        replacement_losses_of(source, record_spec(source->record), record_resources(source->record), resources, error);
+    json_object *loss = json_find_true(losses, "gone");
+    if (!loss)
+        return losses ? 0 : MEMORIES_FAILED;
+
+    error_set(error, MEMORIES_CONFLICT,
+              "the old deployment %s is lost, so the migration can't be undone; nothing was changed", source->id);
+    error_cause(error, "%s %s", json_get_string(loss, "node"), json_get_string(loss, "reason"));
+    if (migration->target && phase_of(migration) < MIGRATION_DONE)
+        error_hint(error, "finish the migration with: memories resume %s", migration->target->id);
+    else
+        error_hint(error, "to return to a single node, deploy a backup: memories deploy --from FILE --name NEW");
+    return MEMORIES_CONFLICT;
+}
+
+/* The way back first stops or deletes the target, which from the phase START on may have the last copy of the data. */
+static int require_usable_source(const struct migration *migration, memories_error **error)
+{
+    if (phase_of(migration) < MIGRATION_START)
+        return 0;
+
+    AUTO_JSON json_object *resources = session_probe(migration->source, NULL, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+    return FIRST_FAILURE(refuse_unseen_source(migration, resources, error),
+                         refuse_lost_source(migration, resources, error));
+}
+
 /* ---- A failure ---- */
 
 /* The advice of the first error may be about a deployment that no longer exists. */
@@ -75,8 +126,23 @@ static int begin_rollback(struct migration *migration, const memories_error *cau
     return failed;
 }
 
+static void report_no_way_back(const struct migration *migration, int code, memories_error **error)
+{
+    memories_error *outcome = NULL;
+    error_set(&outcome, code,
+              "the migration is not rolled back, because the old deployment is lost or can't be reached");
+    error_hint(&outcome, "check it with: memories status %s; remove the cause, and finish with: memories resume %s",
+               migration->source->id, migration->target->id);
+    error_chain(error, outcome);
+}
+
 static void roll_back(struct migration *migration, int code, memories_error **error)
 {
+    if (migration->target && require_usable_source(migration, NULL)) {
+        report_no_way_back(migration, code, error);
+        return;
+    }
+
     struct session *source = migration->source;
     AUTO_ERROR memories_error *problem = NULL;
     int failed = FIRST_FAILURE(begin_rollback(migration, *error, &problem), take_phases(migration, &problem));
@@ -351,46 +417,6 @@ static int refuse_stopped_target(const struct migration *migration, memories_err
     return MEMORIES_CONFLICT;
 }
 
-static int refuse_lost_source(struct session *source, json_object *resources, memories_error **error)
-{
-    json_object *record = source->record;
-    AUTO_JSON json_object *losses =
-        replacement_losses_of(source, record_spec(record), record_resources(record), resources, error);
-    if (!json_count(losses))
-        return losses ? 0 : MEMORIES_FAILED;
-
-    json_object *loss = json_at(losses, 0);
-    error_set(error, MEMORIES_CONFLICT,
-              "the old deployment %s has lost its data, so the migration can't be undone; nothing was changed",
-              source->id);
-    error_cause(error, "%s %s", json_get_string(loss, "node"), json_get_string(loss, "reason"));
-    error_hint(error, "keep the new deployment, or deploy a backup: memories deploy --from FILE --name NEW");
-    return MEMORIES_CONFLICT;
-}
-
-/* An undo first stops the target, so a source that can't start would leave the clients without a server. */
-static int refuse_unusable_source(const struct migration *migration, memories_error **error)
-{
-    struct session *source = migration->source;
-    AUTO_JSON json_object *resources = session_probe(source, NULL, error);
-    if (!resources)
-        return MEMORIES_FAILED;
-
-    json_each(resources, resource) {
-        if (!resource_is_unseen(resource))
-            continue;
-
-        error_set(error, MEMORIES_CONFLICT,
-                  "the old deployment %s can't be reached, so the migration can't be undone; nothing was changed",
-                  source->id);
-        error_cause(error, "the state of %s is unknown", resource_key(resource));
-        error_hint(error, "repeat this command when its machine responds; for details, run: memories status %s",
-                   source->id);
-        return MEMORIES_CONFLICT;
-    }
-    return refuse_lost_source(source, resources, error);
-}
-
 static int turn_back(struct migration *migration, uint32_t flags, memories_error **error)
 {
     enum migration_phase phase = phase_of(migration);
@@ -417,7 +443,8 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
     if (loses_writes && record_has_goal(migration->target->record, "stopped"))
         return refuse_stopped_target(migration, error);
 
-    int failed = phase >= MIGRATION_START ? refuse_unusable_source(migration, error) : 0;
+    int failed = FIRST_FAILURE(loses_writes ? protection_refuse_consent(migration->target, flags, error) : 0,
+                               require_usable_source(migration, error));
     if (failed)
         return failed;
     if (is_before_finish(migration) && !loses_writes)

@@ -9,6 +9,7 @@
 #include "operations/migration/migration.h"
 #include "operations/packing/packing.h"
 #include "operations/session/events.h"
+#include "operations/session/protection.h"
 #include "operations/session/recording.h"
 #include "operations/transfer/transfer.h"
 
@@ -104,6 +105,8 @@ char *memories_migrate(memories_context *context, const char *id, const memories
     AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, error);
     AUTO_SESSION struct session *source = config ? session_find(context, id, error) : NULL;
     if (!source || (is_dry_run ? migration_refuse_work(source->record, error) : session_enter(source, error)))
+        return NULL;
+    if (!is_dry_run && protection_refuse_consent(source, flags, error))
         return NULL;
     if (settle_config(source, config, error) || migration_check_source(source, config->topology, error))
         return NULL;

@@ -47,6 +47,10 @@ expect 0 memories migrate notes three.yaml --dry-run
 contains "$out" "Leaves Behind: the other files in the server's data directory (1)"
 expect 1 memories migrate notes three.yaml
 contains "$err" "nothing was changed"
+expect 0 memories update notes --set protect=true
+expect 1 memories migrate notes three.yaml --allow-data-loss
+contains "$err" "which prevents --allow-data-loss"
+expect 0 memories update notes --set protect=false
 memories exec notes -- rm export.jsonl
 expect 1 memories migrate notes --undo
 contains "$err" "has no migration to undo"
@@ -98,7 +102,7 @@ echo "there is no way back to a node that is lost"
 node=$MEMORIES_STATE_DIR/local/$(memories show notes-previous --json | jq -r .deployment_id)/nodes/node1
 mv "$node" lost-node
 expect 1 memories migrate notes --undo --allow-data-loss
-contains "$err" "has lost its data, so the migration can't be undone; nothing was changed"
+contains "$err" "is lost, so the migration can't be undone; nothing was changed"
 spaces_are_served
 mv lost-node "$node"
 
@@ -106,6 +110,10 @@ echo "going back saves later writes, up to the last one, in a backup"
 remember later 'Written to the cluster'
 expect 1 memories migrate notes --undo
 contains "$err" "lacks the writes"
+expect 0 memories update notes --set protect=true
+expect 1 memories migrate notes --undo --allow-data-loss
+contains "$err" "which prevents --allow-data-loss"
+expect 0 memories update notes --set protect=false
 expect 0 memories stop notes
 expect 1 memories migrate notes --undo --allow-data-loss
 contains "$err" "is stopped, so its writes can't be saved"

@@ -153,3 +153,22 @@ while :; do
     esac
 done
 for wanted in copy start finish; do contains "$phases" $wanted; done
+
+echo "a failure is not rolled back to an old deployment that is lost, because the new one has the last copy"
+expect 0 memories migrate notes --undo --allow-data-loss
+expect 0 memories delete notes-next
+old=$(id_of notes) point=0
+old_is_off() { [ "$(memories show "$old" --json | jq -r '.resources[] | select(.node) | .state')" = stopped ]; }
+kill_in prepare migrate notes cluster.yaml
+until [ "$(phase)" = start ] && old_is_off; do
+    point=$((point + 1))
+    killed_at $point resume "$old"
+    equal "$code" 137
+done
+rm -r "$MEMORIES_STATE_DIR/local/$old/nodes/node1"
+expect 1 memories migrate notes --undo
+contains "$err" "finish the migration with: memories resume"
+expect 1 memories resume notes --fault provider-local:create:1:denied
+contains "$err" "the migration is not rolled back, because the old deployment is lost or can't be reached"
+expect 0 memories resume notes
+spaces_are_served
