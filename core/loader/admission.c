@@ -66,16 +66,17 @@ static bool is_silent(const struct memories_http_response *response)
     return !response->status && response->error_code == MEMORIES_TIMEOUT && !response->sent;
 }
 
-static char *describe(const struct admission *admission, const char *before, const char *separator)
+static char *describe(const struct admission *admission, const char *access)
 {
     const char *advice = admission->advice;
-    return text_format("%s%s the firewall allows access from %s only%s%s%s", before, separator, admission->blocks,
-                       advice ? " (" : "", advice ? advice : "", advice ? ")" : "");
+    return text_format("the firewall allows %s from %s only%s%s%s", access, admission->blocks, advice ? " (" : "",
+                       advice ? advice : "", advice ? ")" : "");
 }
 
 char *admission_describe(const struct admission *admission, const char *before)
 {
-    return describe(admission, before, ";");
+    AUTO_FREE char *firewall = describe(admission, "access");
+    return firewall ? text_format("%s; %s", before, firewall) : NULL;
 }
 
 void admission_begin_step(struct admission *admission)
@@ -118,5 +119,5 @@ char *admission_reason(struct admission *admission)
         return admission->is_left_out ? admission_describe(admission, "no node has responded to this machine") : NULL;
 
     /* admission_explain has covered the requests with an identity. Any other request may be for a public port. */
-    return admission->has_met_silence ? describe(admission, "unless that port is public", ",") : NULL;
+    return admission->has_met_silence ? describe(admission, "access to non-public ports") : NULL;
 }

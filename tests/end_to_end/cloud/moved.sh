@@ -79,7 +79,7 @@ expect 0 memories deploy "$test_dir/site.yaml" --name site --secret site="$test_
 expect 0 memories stop site
 move 203.0.113.4
 expect 1 memories start site --timeout 15
-contains "$err" "unless that port is public, the firewall allows access from 203.0.113.3/32 only (run \`memories update"
+contains "$err" "the firewall allows access to non-public ports from 203.0.113.3/32 only (run \`memories update"
 expect 0 memories update site
 expect 0 memories status site --exit-code
 expect 0 memories delete site

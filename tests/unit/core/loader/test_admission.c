@@ -119,7 +119,7 @@ START_TEST(a_silent_health_check_is_explained_at_the_end_of_its_step)
     admission_explain(&admission, requests, &response, 1);
 
     char *reason = admission_reason(&admission);
-    ck_assert_str_eq(reason, "unless that port is public, the firewall allows access from 198.51.100.7/32 only "
+    ck_assert_str_eq(reason, "the firewall allows access to non-public ports from 198.51.100.7/32 only "
                              "(add this machine's IP address to `network.operators`)");
     free(reason);
 
