@@ -93,19 +93,23 @@ static int check_joining(struct redesign *redesign, memories_error **error)
     return watch_refuse_given_up(session, NULL, NULL, error);
 }
 
-/* The advice for data that only one node has. NULL: the loss needs no further consent. */
-static const char *default_rescue(const struct redesign *redesign)
+/* Naming a node is consent to the loss of its data, also for an interrupted heal that has named it. */
+static int check_unnamed_losses(const struct redesign *redesign, memories_error **error)
 {
     const struct update *update = &redesign->update;
-    if (update->force_new_cluster)
-        return NULL;
-    if (update->forgets)
-        return "if the node may become reachable again, wait for it; otherwise make sure that you have a backup";
+    json_object *record = redesign->session->record;
+    bool is_unnamed = update->reason == FOR_HEAL && !update->renewed && !update->force_new_cluster;
+    if (!is_unnamed || !record_has_worked(record) || !later_rule_applies(record_spec(record), RULE_HEAL_NEEDS_CONSENT))
+        return 0;
 
-    bool is_unnamed = update->reason == FOR_HEAL && !update->renewed;
-    if (is_unnamed && later_rule_applies(record_spec(redesign->session->record), RULE_HEAL_NEEDS_CONSENT))
-        return "if the node's disk still exists, copy the data from it; otherwise make sure that you have a backup";
-    return NULL;
+    AUTO_JSON json_object *agreed = json_name_set(pending_get(record, PENDING_REPLACING), NULL);
+    AUTO_JSON json_object *losses = agreed ? json_except(redesign->losses, "node", agreed) : NULL;
+    if (!losses)
+        return error_no_memory(error);
+
+    const char *rescue =
+        "if the node's disk still exists, copy the data from it; otherwise make sure that you have a backup";
+    return copies_require_consent(losses, rescue, error);
 }
 
 /* Whether the nodes that leave can do so. */
@@ -122,10 +126,14 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
                                        update->force_new_cluster, keeps_data, redesign->losses, error);
     if (failed || is_allowed)
         return failed;
-
-    const char *rescue = default_rescue(redesign);
-    failed = copies_require_consent(redesign->losses, rescue, error);
-    return failed ? failed : copies_require_consent(update->losses, rescue, error);
+    /* A node that is given up may only be out of reach for a while, so none of its data go without consent. */
+    const char *rescue =
+        update->forgets && !update->force_new_cluster
+            ? "if the node may become reachable again, wait for it; otherwise make sure that you have a "
+              "backup"
+            : NULL;
+    return FIRST_FAILURE(copies_require_consent(redesign->losses, rescue, error),
+                         copies_require_consent(update->losses, rescue, error), check_unnamed_losses(redesign, error));
 }
 
 /* Whatever the topology has said: data need a copy that stays. A program that heals by itself can't consent by naming a

@@ -173,7 +173,7 @@ const struct rule default_rules[] = {
     {
         .name = RULE_HEAL_NEEDS_CONSENT,
         .since = DEFAULTS_1_2,
-        .scope = SCOPE_VOLUMES,
+        .scope = SCOPE_CLUSTER_FILES,
         .is_protection = true,
         .without = "`heal` replaces a lost or broken node that has a volume's only copy, with a warning",
         .with = "`heal` replaces a node that has a volume's only copy only with `--node` or `--allow-data-loss`",

@@ -66,6 +66,10 @@ static bool is_in_scope(const struct session *session, const struct blueprint *b
         return json_count(uses_entries(session->topology, blueprint->config));
     case SCOPE_VOLUMES:
         return json_find_having(json_get_array(blueprint->config, "services"), "volumes");
+    case SCOPE_CLUSTER_FILES:
+        return is_in_scope(session, blueprint, SCOPE_VOLUMES) ||
+               (session->topology->ops.topology.release &&
+                (json_count(json_get(workload, "keep")) || json_count(json_get(workload, "volumes"))));
     case SCOPE_ARCHIVE:
         return json_get(blueprint->spec, "archive");
     case SCOPE_RESTORE_TEST:

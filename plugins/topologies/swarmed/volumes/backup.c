@@ -38,10 +38,10 @@ static int32_t find_existing(struct swarm *swarm, json_object *places, struct vo
         json_object_object_foreach(nodes, name, value) {
             const struct swarm_node *node = swarm_find(swarm, name);
             if (!node)
-                return plugin_fail(
-                    swarm->call, MEMORIES_CONFLICT, name,
-                    plugin_format(swarm->call, "replace the node with: memories heal %s", swarm->deployment),
-                    "the node %s, which stores volume %s, is missing", name, volume);
+                return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
+                                   plugin_format(swarm->call, "replace the node with: memories heal %s --node %s",
+                                                 swarm->deployment, name),
+                                   "the node %s, which stores volume %s, is missing", name, volume);
             asked[at++] = (struct volume_place){ node, volume };
         }
     }

@@ -257,9 +257,10 @@ static int32_t list_access(struct swarm *swarm, const struct restore *restore, s
         if (!to)
             continue;
         if (!node)
-            return plugin_fail(swarm->call, MEMORIES_CONFLICT, to,
-                               plugin_format(swarm->call, "replace the node with: memories heal %s", swarm->deployment),
-                               "the node %s, which must receive volume %s, is missing", to, volume);
+            return plugin_fail(
+                swarm->call, MEMORIES_CONFLICT, to,
+                plugin_format(swarm->call, "replace the node with: memories heal %s --node %s", swarm->deployment, to),
+                "the node %s, which must receive volume %s, is missing", to, volume);
         struct volume_access *access = &list[node - swarm->nodes];
         const char *path = plugin_format(swarm->call, "/%s/%s", json_get_string(copy, "node"), volume);
         access->volumes = access->volumes ? access->volumes : json_object_new_object();

@@ -73,6 +73,17 @@ START_TEST(an_only_copy_needs_consent_from_the_defaults_1_2_on)
 }
 END_TEST
 
+START_TEST(an_interrupted_replacement_needs_no_second_consent)
+{
+    api_deploy("{fake_nodes: 3, fake_release_loses: true, defaults: \"1.2\"}");
+    api_break("node2");
+    api_cancel_at("release: heal: node2 of node1 node2 node3");
+    ck_assert_ptr_null(heal((const char *[]){ "node2", NULL }, NULL, NULL));
+
+    expect_healed(NULL, NULL);
+}
+END_TEST
+
 START_TEST(an_only_copy_needs_no_consent_with_earlier_defaults)
 {
     api_deploy("{fake_nodes: 3, fake_release_loses: true}");
@@ -345,6 +356,7 @@ int main(void)
     tcase_add_test(test_case, what_is_well_is_left_alone);
     tcase_add_loop_test(test_case, what_is_lost_is_made_anew, 0, 2);
     tcase_add_test(test_case, an_only_copy_needs_consent_from_the_defaults_1_2_on);
+    tcase_add_test(test_case, an_interrupted_replacement_needs_no_second_consent);
     tcase_add_test(test_case, an_only_copy_needs_no_consent_with_earlier_defaults);
     tcase_add_loop_test(test_case, who_is_made_anew_gets_a_new_key, 0, 2);
     tcase_add_test(test_case, who_is_named_is_made_anew);
