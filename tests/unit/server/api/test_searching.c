@@ -96,6 +96,7 @@ static int finish(void)
         pthread_join(clients[i].thread, NULL);
         ck_assert_int_eq(clients[i].status, clients[i].has_hit ? 0 : 503);
         refused += !clients[i].has_hit;
+        arena_clear(&clients[i].request.arena);
     }
     expect_queue(0, 0);
     log_close(api.log);

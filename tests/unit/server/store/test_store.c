@@ -2,6 +2,7 @@
 #include <sched.h>
 #include <stdatomic.h>
 
+#include "common/base/clock.h"
 #include "server/store/private.h"
 #include "tests/unit/server/store/fixture.h"
 
@@ -264,12 +265,15 @@ START_TEST(a_write_that_hangs_is_told_until_it_ends)
 }
 
 #define SCATTERED_NOTES 1000
+#define SCATTERED_TEXT_BYTES 3500
 
 /* Deletes every other note, so that only a rewrite gains much. */
 static struct store *open_scattered(enum store_role role)
 {
     struct store *store = open_store("store", STORE_PRIMARY);
-    static char ids[SCATTERED_NOTES][8], text[3500];
+    store->writer.shrinking.rest_until_ms = clock_monotonic_ms() + 3600000; /* or a slow run rewrites too early */
+
+    static char ids[SCATTERED_NOTES][8], text[SCATTERED_TEXT_BYTES];
     static struct change changes[SCATTERED_NOTES];
     memset(text, 'x', sizeof text - 1);
     for (size_t i = 0; i < SCATTERED_NOTES; i++) {
@@ -283,6 +287,11 @@ static struct store *open_scattered(enum store_role role)
     OK(store_change(store, changes, SCATTERED_NOTES / 2, &(int64_t){ 0 }, &problem));
     store_close(store);
     return open_store("store", role);
+}
+
+static bool is_rewritten(struct store *store)
+{
+    return files_bytes(&store->files, DATABASE_FILE) < SCATTERED_NOTES * SCATTERED_TEXT_BYTES;
 }
 
 static atomic_int disk_delay_us;
@@ -300,9 +309,9 @@ START_TEST(a_rewrite_that_advances_is_no_stall)
     system->xSetSystemCall(system, "pwrite", (sqlite3_syscall_ptr)write_slowly);
     system->xSetSystemCall(system, "pwrite64", (sqlite3_syscall_ptr)write_slowly);
     struct store *store = open_scattered(STORE_PRIMARY);
-    int64_t bytes = files_bytes(&store->files, DATABASE_FILE);
+    ck_assert(!is_rewritten(store));
 
-    while (files_bytes(&store->files, DATABASE_FILE) == bytes) {
+    while (!is_rewritten(store)) {
         if (files_bytes(&store->files, WAL_FILE)) /* the second half has begun */
             disk_delay_us = 20000;
         OK(store_check_progress(store, 3000, &problem));
@@ -317,13 +326,12 @@ START_TEST(a_rewrite_that_advances_is_no_stall)
 START_TEST(a_replica_waits_before_a_rewrite)
 {
     struct store *store = open_scattered(STORE_REPLICA);
-    int64_t bytes = files_bytes(&store->files, DATABASE_FILE);
     while (!store->writer.shrinking.rest_until_ms) {
-        ck_assert_int_eq(files_bytes(&store->files, DATABASE_FILE), bytes);
+        ck_assert(!is_rewritten(store));
         usleep(1000);
     }
 
-    while (files_bytes(&store->files, DATABASE_FILE) == bytes)
+    while (!is_rewritten(store))
         usleep(1000);
     store_close(store);
 }
