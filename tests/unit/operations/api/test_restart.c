@@ -84,7 +84,7 @@ static memories_deployment *update_to(const char *body)
 }
 
 /* followers: as JSON. NULL for both: the result has no roles. */
-static void expect_roles(memories_deployment *result, const char *leader, const char *followers)
+static void expect_roles(memories_deployment *result, const char *status, const char *leader, const char *followers)
 {
     ck_assert_ptr_nonnull(result);
     AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(result));
@@ -92,21 +92,22 @@ static void expect_roles(memories_deployment *result, const char *leader, const 
 
     ck_assert_pstr_eq(memories_deployment_leader_node(result), leader);
     ck_assert_pstr_eq(listed ? json_object_to_json_string_ext(listed, JSON_C_TO_STRING_PLAIN) : NULL, followers);
-    memories_deployment_free(result);
+    api_expect(result, NULL, status);
 }
 
 START_TEST(an_update_beside_an_unseen_leader_reports_its_successor)
 {
     api_deploy("{fake_nodes: 3}");
     api_lose_sight_of("node1", true);
-    expect_roles(update_to("{fake_nodes: 3, update: {watch_s: 0}}"), "node2", "[\"node1\",\"node3\"]");
+    expect_roles(update_to("{fake_nodes: 3, update: {watch_s: 0}}"), "degraded", "node2", "[\"node1\",\"node3\"]");
 }
 END_TEST
 
 START_TEST(an_update_that_touches_no_node_reports_the_current_leader)
 {
     api_deploy("{fake_nodes: 2, fake_result: {leader: node2}}"); /* `converge` still reports node1 */
-    expect_roles(update_to("{fake_nodes: 2, fake_result: {leader: node2}, protect: true}"), "node2", "[\"node1\"]");
+    expect_roles(update_to("{fake_nodes: 2, fake_result: {leader: node2}, protect: true}"), "running", "node2",
+                 "[\"node1\"]");
 }
 END_TEST
 
@@ -116,13 +117,14 @@ START_TEST(show_reports_the_current_leader_or_none)
     bool is_strict = _i;
     api_deploy(is_strict ? "{fake_nodes: 2, defaults: \"1.2\"}" : "{fake_nodes: 2}");
     api_switch_off("node2");
-    expect_roles(memories_show(context, "one", NULL), "node1", "[\"node2\"]");
+    expect_roles(memories_show(context, "one", NULL), "degraded", "node1", "[\"node2\"]");
 
     api_lose_sight_of("node1", true);
-    expect_roles(memories_show(context, "one", NULL), is_strict ? NULL : "node1", is_strict ? NULL : "[\"node2\"]");
+    expect_roles(memories_show(context, "one", NULL), "degraded", is_strict ? NULL : "node1",
+                 is_strict ? NULL : "[\"node2\"]");
 
     api_lose_sight_of("node2", false);
-    expect_roles(memories_show(context, "one", NULL), "node2", "[\"node1\"]");
+    expect_roles(memories_show(context, "one", NULL), "degraded", "node2", "[\"node1\"]");
 }
 END_TEST
 
