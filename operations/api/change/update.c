@@ -115,10 +115,10 @@ static memories_deployment *set_protection(struct session *session, json_object 
 }
 
 /* Otherwise an older file, or an update that fails, would end the protection unnoticed. */
-static int check_protection(const struct session *session, const memories_config *config, json_object *wanted,
+static int check_protection(const struct session *session, json_object *wanted, bool is_only_protection,
                             memories_error **error)
 {
-    bool is_asked = json_get(wanted, PROTECT_KEY) && changes_only_protection(session, config, wanted);
+    bool is_asked = is_only_protection && json_get(wanted, PROTECT_KEY);
     if (is_asked || protection_is_in(session, wanted))
         return 0;
     return protection_refuse(session, "an update whose new configuration omits the key `protect`", error);
@@ -153,13 +153,15 @@ static memories_deployment *update_locked(struct session *session, memories_conf
     if (!wanted || (!json_equal(wanted, opened) && session_use_config(session, wanted, error)) ||
         offsite_check_config(session->context, session->topology, session->provider, wanted, error))
         return NULL;
-    if (check_protection(session, config, wanted, error))
+
+    bool is_only_protection = changes_only_protection(session, config, wanted);
+    if (check_protection(session, wanted, is_only_protection, error))
         return NULL;
 
-    bool is_blocked = !record_is_at_rest(session->record) || migration_refuse_work(session->record, NULL);
-    if (is_blocked && changes_only_protection(session, config, wanted))
+    bool is_migrating = migration_refuse_work(session->record, is_only_protection ? NULL : error);
+    if (is_only_protection && (is_migrating || !record_is_at_rest(session->record)))
         return set_protection(session, wanted, error);
-    if (migration_refuse_work(session->record, error))
+    if (is_migrating)
         return NULL;
 
     AUTO_JSON json_object *drift = NULL;

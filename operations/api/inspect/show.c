@@ -139,7 +139,8 @@ static int refresh_roles(struct session *session, json_object *resources, const 
     return roles_refresh(session->record, answer);
 }
 
-memories_deployment *show_deployment(struct session *session, json_object **verdict, memories_error **error)
+memories_deployment *show_deployment(struct session *session, const char *awaited, json_object **verdict,
+                                     memories_error **error)
 {
     AUTO_JSON json_object *resources = ask_provider(session, NULL, error);
     if (!resources || record_note_client(session->record, session->secrets, error))
@@ -147,7 +148,8 @@ memories_deployment *show_deployment(struct session *session, json_object **verd
 
     AUTO_JSON json_object *status = NULL;
     const char *word = judged_status(session, resources, &status);
-    if (refresh_roles(session, resources, word, status))
+    bool is_discarded = awaited && !status && !text_equals(word, awaited);
+    if (!is_discarded && refresh_roles(session, resources, word, status))
         return error_null(error);
 
     if (verdict)
@@ -177,7 +179,7 @@ memories_deployment *memories_show(memories_context *context, const char *id, me
         return NULL;
 
     session_warn_missing(session);
-    return session->plugins.unopened ? show_record(session, error) : show_deployment(session, NULL, error);
+    return session->plugins.unopened ? show_record(session, error) : show_deployment(session, NULL, NULL, error);
 }
 
 /* The entry of a deployment in the list. The provider is asked only if that costs nothing. Otherwise the entry

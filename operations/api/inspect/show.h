@@ -4,7 +4,9 @@
 
 #include "operations/session/session.h"
 
-/* verdict: NULL, or gets the status document, a new reference, if the parts were checked. */
-memories_deployment *show_deployment(struct session *session, json_object **verdict, memories_error **error);
+/* awaited: NULL, or the status that the caller polls for. With another status, no request is spent on the leader.
+ * verdict: NULL, or gets the status document, a new reference, if the parts were checked. */
+memories_deployment *show_deployment(struct session *session, const char *awaited, json_object **verdict,
+                                     memories_error **error);
 
 #endif

@@ -117,7 +117,7 @@ static int look(memories_context *context, char **id, const char *status, memori
         return error_move(error, STEAL(problem));
 
     AUTO_JSON json_object *verdict = NULL;
-    memories_deployment *seen = show_deployment(session, &verdict, error);
+    memories_deployment *seen = show_deployment(session, status, &verdict, error);
     bool is_near = json_get_bool(session->provider->description, "cheap_read", false);
     *pause_ms = is_near ? LOOK_EVERY_MS : LOOK_AFAR_EVERY_MS;
     if (seen && strcmp(*id, session->id) != 0) { /* from now on the id is used: another deployment may get the name */

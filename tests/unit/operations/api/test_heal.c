@@ -133,7 +133,8 @@ START_TEST(who_is_named_is_made_anew)
     ck_assert_str_ne(api_instance("node1"), first);
     ck_assert_str_eq(api_instance("node2"), second);
     /* They come after those that were there. */
-    ck_assert_str_eq(api_joined(), "{\"node1\":[\"node2\",\"node1\"],\"node3\":[\"node2\",\"node1\",\"node3\"]}");
+    ck_assert_str_eq(api_joined(),
+                     "{\"node1\":[\"node2\",\"node1\"],\"node3\":[\"node2\",\"node1\",\"node3\"]}");
 }
 END_TEST
 
@@ -187,9 +188,8 @@ START_TEST(a_new_cluster_is_forced_by_name)
     api_lose("node1");
     expect_healed(NULL, "node2");
     const char *events = api_events();
-    ck_assert_msg(
-        strstr(events, "release: heal: node1 node3 of node1 node2 node3 witness1 witness2, node2 begins anew\n"), "%s",
-        events);
+    ck_assert_msg(strstr(events, "release: heal: node1 node3 of node1 node2 node3 witness1 witness2, node2 begins anew\n"),
+                  "%s", events);
     ck_assert_str_eq(api_nodes(), "node1 node2 node3 witness1 witness2");
     ck_assert_str_eq(api_instance("node2"), survivor);
     ck_assert_str_eq(api_instance("witness1"), witness);

@@ -125,6 +125,7 @@ START_TEST(show_reports_the_current_leader_or_none)
 
     api_lose_sight_of("node2", false);
     expect_roles(memories_show(context, "one", NULL), "degraded", "node2", "[\"node1\"]");
+    expect_roles(memories_wait(context, "one", "degraded", NULL), "degraded", "node2", "[\"node1\"]");
 }
 END_TEST
 
