@@ -49,6 +49,16 @@ contains "$out" "change defaults: jobs and"
 contains "$err" "keeps the files that were packed earlier"
 echo "$err" | lacks 'prevents that'
 
+echo "only a cluster with kept files lacks the protection from heal"
+lacks_consent() {
+    memories plan a.yaml --name new --set isolation=null --json "$@" |
+        jq '.defaults.missing_protections | any(.rule == "heal_needs_consent")'
+}
+equal "$(lacks_consent --set 'workload.keep=[uploads]')" false
+equal "$(lacks_consent --topology swarmed)" false
+equal "$(lacks_consent --topology swarmed --set 'workload.keep=[uploads]')" true
+equal "$(lacks_consent --topology swarmed --set 'workload.keep=[uploads]' --set defaults=1.2)" false
+
 echo "a move can be rolled back, and outlasts the key"
 expect 0 memories update a --set defaults=1.2
 has_defaults a 1.2
