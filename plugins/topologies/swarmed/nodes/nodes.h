@@ -18,6 +18,8 @@ int32_t form_set_heartbeat(struct swarm *swarm);
 /* release_check.c: fails if the nodes can't leave. leaving: by position in swarm->nodes. *losses: [{"node", "reason"}],
  * the data that go with them; to be put. */
 int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **losses);
+/* Only the losses, if no manager stays that could be asked. */
+int32_t release_check_without_managers(struct swarm *swarm, const bool *leaving, json_object **losses);
 
 /* wind_down.c: whether a service of the spec needs longer to end than an engine that stops would give it. */
 bool wind_down_is_needed(const struct swarm *swarm);

@@ -10,6 +10,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/rules.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 #include "plugins/topologies/swarmed/server/server.h"
@@ -493,6 +494,20 @@ static int32_t rest_all(struct release *release)
     return code;
 }
 
+/* Nothing has to move, but the nodes' volumes are lost all the same. With earlier defaults, `heal --forget` replaces
+ * such nodes without consent, which a reported loss would prevent. */
+static int32_t release_at_once(struct release *release)
+{
+    struct swarm *swarm = &release->swarm;
+    memcpy(release->released, release->leaving, swarm->count);
+
+    bool checks_replacement =
+        json_get_bool(swarm->request, "check", false) && !json_get_bool(swarm->request, "keep_data", false);
+    if (!checks_replacement || !later_rule_applies(swarm->spec, RULE_HEAL_NEEDS_CONSENT))
+        return MEMORIES_OK;
+    return release_check_without_managers(swarm, release->leaving, &release->losses);
+}
+
 static bool waits_in_vain(const struct swarm *swarm)
 {
     return (!swarm->manager || swarm->problem) && swarm_waits_for_ms(swarm) > UNLED_MS;
@@ -514,7 +529,7 @@ int32_t swarmed_release(struct memories_call *call, const char *request)
     if (needs_time && !any_stays)
         code = rest_all(&release);
     else if (swarm_is_absent(&release.swarm) || !any_stays || is_in_vain)
-        memcpy(release.released, release.leaving, release.swarm.count);
+        code = release_at_once(&release);
     else
         code = go_on(&release);
     if (release.is_resting && waits_in_vain(&release.swarm))

@@ -208,3 +208,9 @@ int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **lo
     code = check_reservations(&check, "cpus", "NanoCPUs", 1000000000, "CPUs");
     return code ? code : check_reservations(&check, "memory_mb", "MemoryBytes", 1000000, "MB of memory");
 }
+
+int32_t release_check_without_managers(struct swarm *swarm, const bool *leaving, json_object **losses)
+{
+    const struct check check = { swarm, leaving, *losses = json_object_new_array() };
+    return check.losses ? check_volumes(&check) : plugin_no_memory(swarm->call);
+}

@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/rules.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
 #include "tests/unit/plugins/topologies/topology.h"
 
@@ -549,6 +550,22 @@ START_TEST(a_volume_is_named_while_its_node_is_down)
 }
 END_TEST
 
+START_TEST(the_volume_of_the_only_node_is_named_from_the_defaults_1_2_on)
+{
+    bool has_rule = _i;
+    swarmed_open_formed(1, 0, "'services':[{'name':'db','image':'db:1','volumes':[{'name':'state','path':'/s'}]}]");
+    ck_assert(!json_set_bool(json_ensure_object(swarmed_spec(), RULES_FIELD), RULE_HEAL_NEEDS_CONSENT, has_rule));
+    fake_engine_die("manager-1");
+    swarmed_set_state("manager-1", "lost");
+    swarmed_set_request("{'leaving':['manager-1'],'check':true,'keep_data':false}");
+
+    json_object *losses = json_get(swarmed_call(swarmed->release), "data_loss");
+    ck_assert_uint_eq(json_count(losses), has_rule);
+    ck_assert_pstr_eq(json_get_string(json_at(losses, 0), "reason"),
+                      has_rule ? "the volume state is on this node only" : NULL);
+}
+END_TEST
+
 START_TEST(during_an_election_a_volume_may_be_wherever_its_service_can_run)
 {
     swarmed_open_formed(3, 2,
@@ -761,6 +778,7 @@ int main(void)
     tcase_add_test(test_case, managers_that_stay_need_a_majority);
     tcase_add_test(test_case, a_volume_does_not_go_unasked);
     tcase_add_loop_test(test_case, a_volume_is_named_while_its_node_is_down, 0, 2);
+    tcase_add_loop_test(test_case, the_volume_of_the_only_node_is_named_from_the_defaults_1_2_on, 0, 2);
     tcase_add_test(test_case, during_an_election_a_volume_may_be_wherever_its_service_can_run);
     tcase_add_test(test_case, the_notes_are_named_while_their_node_is_down);
     tcase_add_loop_test(test_case, reservations_need_room_on_the_nodes_that_stay, 0, 4);
