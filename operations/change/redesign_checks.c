@@ -99,7 +99,8 @@ static int check_unnamed_losses(const struct redesign *redesign, memories_error 
     const struct update *update = &redesign->update;
     json_object *record = redesign->session->record;
     bool is_unnamed = update->reason == FOR_HEAL && !update->renewed && !update->force_new_cluster;
-    if (!is_unnamed || !record_has_worked(record) || !later_rule_applies(record_spec(record), RULE_HEAL_NEEDS_CONSENT))
+    bool needs_consent = later_rule_applies(record_spec(record), RULE_HEAL_NEEDS_CONSENT);
+    if (!is_unnamed || !needs_consent || !record_may_have_data(record))
         return 0;
 
     AUTO_JSON json_object *agreed = json_name_set(pending_get(record, PENDING_REPLACING), NULL);
@@ -203,7 +204,7 @@ int redesign_check_safety(struct redesign *redesign, const struct update *asked,
     int failed = check_disks(redesign, error);
     if (!failed)
         failed = asked->replaced ? check_remaining(redesign, error) : settle_losses(redesign, is_allowed, error);
-    if (!failed && record_has_worked(session->record))
+    if (!failed && record_may_have_data(session->record))
         failed = successors_check_left(session, redesign->blueprint.spec, redesign->update.replaced,
                                        is_allowed || asked->reason == FOR_ROLL_BACK, error);
     if (!failed && heals_all(redesign, is_allowed))

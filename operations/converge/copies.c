@@ -146,7 +146,7 @@ static int weigh_once(struct session *session, json_object *leaving, bool gives_
     *may_pass = false;
     if (!risk->losses || !risk->given_up)
         return error_no_memory(error);
-    if (!data_check_is_possible(session) || !record_has_worked(session->record) ||
+    if (!data_check_is_possible(session) || !record_may_have_data(session->record) ||
         (!json_first_entry(leaving) && !(gives_up_lost && any_set_has(session, "lost"))))
         return 0;
     AUTO_JSON json_object *status = look(session, INSPECT_UNITS, error);

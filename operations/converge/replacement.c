@@ -46,7 +46,7 @@ struct keeping {
     json_object *settled; /* {name: …} of the nodes that keep their data disks, or whose loss is told already */
     json_object *present; /* {name: resource} of the recorded nodes */
     bool all;             /* every node has data that the others rely on */
-    bool worked;          /* the deployment has worked as a whole */
+    bool is_used;         /* record_may_have_data */
 };
 
 static bool loses_data(const struct keeping *keeping, const char *node, const struct plan_operation *operation)
@@ -54,7 +54,7 @@ static bool loses_data(const struct keeping *keeping, const char *node, const st
     if (!node || json_get(keeping->settled, node) || !(keeping->all || json_get(keeping->by_node, node)))
         return false;
     /* after a first deployment that failed, no node has worked and nobody has used the cluster */
-    return keeping->worked || (!keeping->all && operation->why != REASON_LOST && operation->why != REASON_BROKEN);
+    return keeping->is_used || (!keeping->all && operation->why != REASON_LOST && operation->why != REASON_BROKEN);
 }
 
 /* The node whose data disk the operation replaces, or deletes while the node stays; else NULL. The disks of nodes that
@@ -131,7 +131,7 @@ json_object *replacement_losses(struct session *session, json_object *spec, cons
         .settled = disks,
         .present = present,
         .all = !json_get_bool(json_get_object(spec, "rollout"), "replace", true),
-        .worked = record_has_worked(session->record),
+        .is_used = record_may_have_data(session->record),
     };
     int failed = !by_node || !losses || !disks || !present || add_losses(session, spec, plan, &keeping, losses);
     return failed ? error_null(error) : STEAL(losses);
@@ -276,8 +276,8 @@ int replacement_approve(struct session *session, const struct plan *plan, const 
      * whose certificates have ended are changed all at once. */
     if (except->nodes && !except->are_not_lost && plan->unit_count && !session->command.certificates_ended)
         return error_set(error, MEMORIES_CONFLICT, "some nodes of %s no longer exist", session->id);
-    /* If the deployment has never worked, its nodes have stored nothing yet. `delete` is meant to take all data. */
-    if (!record_has_worked(session->record) || record_has_goal(session->record, "deleted"))
+    /* `delete` is meant to take all data. */
+    if (!record_may_have_data(session->record) || record_has_goal(session->record, "deleted"))
         return 0;
     AUTO_JSON json_object *losses = replacement_losses(session, record_spec(session->record), plan, error);
     return losses ? replacement_refuse(session, losses, error) : MEMORIES_NO_MEMORY;

@@ -1,4 +1,6 @@
 /* migration.c - opens the two deployments, takes the phases in turn, and handles a failure; see migration.h */
+#include <unistd.h>
+
 #include "common/base/clock.h"
 #include "core/base/json.h"
 #include "operations/backup/restore.h"
@@ -49,6 +51,24 @@ static int take_phases(struct migration *migration, memories_error **error)
 
 /* ---- Whether there is a way back ---- */
 
+/* The file with the source's data, until the target has finished its restore; or NULL. Borrowed. */
+static const char *copy_of_data(const struct migration *migration)
+{
+    json_object *restore = migration->target ? pending_get(migration->target->record, PENDING_RESTORING) : NULL;
+    const char *path = json_get_string(restore, "file");
+    return path && !access(path, R_OK) ? path : NULL;
+}
+
+static void name_copy_of_data(const struct migration *migration, memories_error **error)
+{
+    const char *path = copy_of_data(migration);
+    if (path)
+        error_cause(error,
+                    "the migrated data is in %s, which `memories deploy --from` can read; copy that file before you "
+                    "delete %s",
+                    path, migration->target->id);
+}
+
 static int refuse_unseen_source(const struct migration *migration, json_object *resources, memories_error **error)
 {
     const char *id = migration->source->id;
@@ -77,8 +97,14 @@ static int refuse_lost_source(const struct migration *migration, json_object *re
     error_set(error, MEMORIES_CONFLICT,
               "the old deployment %s is lost, so the migration can't be undone; nothing was changed", source->id);
     error_cause(error, "%s %s", json_get_string(loss, "node"), json_get_string(loss, "reason"));
+    const char *copy = copy_of_data(migration);
     if (migration->target && phase_of(migration) < MIGRATION_DONE)
         error_hint(error, "finish the migration with: memories resume %s", migration->target->id);
+    else if (copy)
+        error_hint(error,
+                   "copy %s, which has the migrated data; then delete both deployments, and run: memories deploy "
+                   "--from COPY --name NAME",
+                   copy);
     else
         error_hint(error, "to return to a single node, deploy a backup: memories deploy --from FILE --name NEW");
     return MEMORIES_CONFLICT;
@@ -131,8 +157,11 @@ static void report_no_way_back(const struct migration *migration, int code, memo
     memories_error *outcome = NULL;
     error_set(&outcome, code,
               "the migration is not rolled back, because the old deployment is lost or can't be reached");
-    error_hint(&outcome, "check it with: memories status %s; remove the cause, and finish with: memories resume %s",
-               migration->source->id, migration->target->id);
+    name_copy_of_data(migration, &outcome);
+    error_hint(&outcome,
+               "remove the cause, and finish with: memories resume %s; if `memories status %s` shows that the old "
+               "deployment is lost permanently, first run: memories delete %s",
+               migration->target->id, migration->source->id, migration->source->id);
     error_chain(error, outcome);
 }
 
@@ -185,6 +214,7 @@ static void leave_to_user(struct migration *migration, int code, memories_error 
                    id, options, update ? update : "", id);
     } else {
         error_set(&outcome, code, "the migration is not rolled back, because the old deployment is deleted");
+        name_copy_of_data(migration, &outcome);
         error_hint(&outcome, "remove the cause%s, and finish with: memories resume %s", update ? update : "", id);
     }
     error_chain(error, outcome);
@@ -339,7 +369,13 @@ static int open_recorded(struct migration *migration, struct session *session, s
     migration->source = is_source ? session : *partner;
     migration->target = is_source ? *partner : session;
     migration->journal = json_copy(journal);
-    return migration->journal ? 0 : error_no_memory(error);
+    if (!migration->journal)
+        return error_no_memory(error);
+
+    /* The source may have been lost since the rollback was interrupted. */
+    bool deletes_copy = phase_of(migration) == MIGRATION_ABORT && migration->source && migration->target &&
+                        record_has_goal(migration->source->record, "stopped");
+    return deletes_copy ? require_usable_source(migration, error) : 0;
 }
 
 static int refuse_without_source(const struct migration *migration, memories_error **error)

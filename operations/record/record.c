@@ -68,6 +68,11 @@ bool record_has_worked(json_object *record)
     return record_result(record) || record_recovered(record);
 }
 
+bool record_may_have_data(json_object *record)
+{
+    return record_has_worked(record) || migration_has_handed_over(record);
+}
+
 bool record_is_release(json_object *record)
 {
     const char *status = record_status(record);

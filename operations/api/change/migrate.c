@@ -92,6 +92,14 @@ static char *carry_out(struct session *source, struct session *target, const mem
                                                  : describe(forecast, design->notes, serving, error);
 }
 
+static int check_protection(const struct session *source, const struct session *target, const struct blueprint *design,
+                            memories_error **error)
+{
+    if (protection_is_in(target, design->config))
+        return 0;
+    return protection_refuse(source, "a migration whose new configuration omits the key `protect`", error);
+}
+
 char *memories_migrate(memories_context *context, const char *id, const memories_config *given, uint32_t flags,
                        memories_error **error)
 {
@@ -115,7 +123,10 @@ char *memories_migrate(memories_context *context, const char *id, const memories
     AUTO_BLUEPRINT struct blueprint design = { .secrets = json_ref(record_secrets(predecessor)),
                                                .predecessor = predecessor };
     AUTO_SESSION struct session *target = deploy_design(context, config, &design, error);
-    AUTO_JSON json_object *forecast = target ? migration_forecast(source, target, &design, error) : NULL;
+    if (!target || check_protection(source, target, &design, error))
+        return NULL;
+
+    AUTO_JSON json_object *forecast = migration_forecast(source, target, &design, error);
     if (!forecast)
         return NULL;
 

@@ -50,8 +50,11 @@ contains "$err" "nothing was changed"
 expect 0 memories update notes --set protect=true
 expect 1 memories migrate notes three.yaml --allow-data-loss
 contains "$err" "which prevents --allow-data-loss"
-expect 0 memories update notes --set protect=false
 memories exec notes -- rm export.jsonl
+expect 1 memories migrate notes three.yaml --dry-run
+contains "$err" "prevents a migration whose new configuration omits the key"
+expect 0 memories migrate notes three.yaml --dry-run --set protect=true
+expect 0 memories update notes --set protect=false
 expect 1 memories migrate notes --undo
 contains "$err" "has no migration to undo"
 deployments_are "app standalone running" "notes standalone running"

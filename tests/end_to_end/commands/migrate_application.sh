@@ -110,7 +110,7 @@ contains "$err" "the migration was rolled back"
 equal "$(get /)" "$key"
 
 echo "after a service has had the files, the advice works"
-expect 1 memories migrate shop swarm.yaml --set 'workload.command=false'
+expect 1 memories migrate shop swarm.yaml --set 'workload.command=false' --set defaults=1.2
 contains "$err" "the migration is not rolled back"
 contains "$err" "memories update"
 echo "$err" | lacks "memories delete"
@@ -122,6 +122,17 @@ echo "a migration is not finished by a new deployment that is stopped"
 expect 0 memories stop shop
 expect 1 memories resume shop
 contains "$err" "start the deployment first: memories start shop"
+
+echo "its node is not replaced without consent, although it has never been healthy"
+node=$MEMORIES_STATE_DIR/local/$(memories show shop --json | jq -r .deployment_id)/nodes/manager-1
+mv "$node" lost-node
+expect 1 memories start shop
+contains "$err" "has disappeared"
+[ ! -e "$node" ] || fail "start has made an empty node"
+expect 1 memories heal shop
+contains "$err" "--allow-data-loss"
+[ ! -e "$node" ] || fail "heal has made an empty node"
+mv lost-node "$node"
 expect 1 memories start shop
 expect 0 memories update shop swarm.yaml
 expect 0 memories resume shop

@@ -157,18 +157,45 @@ for wanted in copy start finish; do contains "$phases" $wanted; done
 echo "a failure is not rolled back to an old deployment that is lost, because the new one has the last copy"
 expect 0 memories migrate notes --undo --allow-data-loss
 expect 0 memories delete notes-next
-old=$(id_of notes) point=0
+old=$(id_of notes)
+node=$MEMORIES_STATE_DIR/local/$old/nodes/node1
 old_is_off() { [ "$(memories show "$old" --json | jq -r '.resources[] | select(.node) | .state')" = stopped ]; }
-kill_in prepare migrate notes cluster.yaml
-until [ "$(phase)" = start ] && old_is_off; do
-    point=$((point + 1))
-    killed_at $point resume "$old"
-    equal "$code" 137
+kill_after_copy() {
+    kill_in prepare migrate notes cluster.yaml
+    point=0
+    until [ "$(phase)" = start ] && old_is_off; do
+        point=$((point + 1))
+        killed_at $point resume "$old"
+        equal "$code" 137
+    done
+}
+named_copy() { echo "$err" | grep -o "$MEMORIES_STATE_DIR/restores/[^ ,;]*" | sed -n 1p; }
+
+kill_after_copy
+kill_in abort migrate notes --undo
+mv "$node" lost-node
+for command in "resume $old" "migrate $old --undo"; do
+    # shellcheck disable=SC2086 # words
+    expect 1 memories $command
+    contains "$err" "is lost, so the migration can't be undone"
+    [ -s "$(named_copy)" ] || fail "the last copy is deleted, or not named"
 done
-rm -r "$MEMORIES_STATE_DIR/local/$old/nodes/node1"
+mv lost-node "$node"
+expect 0 memories resume "$old"
+deployments_are "notes standalone running"
+
+kill_after_copy
+rm -r "$node"
 expect 1 memories migrate notes --undo
 contains "$err" "finish the migration with: memories resume"
 expect 1 memories resume notes --fault provider-local:create:1:denied
 contains "$err" "the migration is not rolled back, because the old deployment is lost or can't be reached"
+contains "$err" "memories delete $old"
+cp "$(named_copy)" last.backup
 expect 0 memories resume notes
+spaces_are_served
+
+echo "the file that the error has named can be deployed"
+expect 0 memories deploy --from last.backup --name saved
+connect saved
 spaces_are_served
