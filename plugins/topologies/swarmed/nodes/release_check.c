@@ -212,5 +212,12 @@ int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **lo
 int32_t release_check_without_managers(struct swarm *swarm, const bool *leaving, json_object **losses)
 {
     const struct check check = { swarm, leaving, *losses = json_object_new_array() };
-    return check.losses ? check_volumes(&check) : plugin_no_memory(swarm->call);
+    int32_t code = check.losses ? check_volumes(&check) : plugin_no_memory(swarm->call);
+    if (code || !server_is_planned(swarm->spec))
+        return code;
+
+    /* Nobody can count the notes. */
+    json_object *loss = json_find(check.losses, "node", server_database_node(swarm->spec));
+    const char *rescue = "if the node still runs, save the notes with memories backup, and restore them afterwards";
+    return loss && json_set_string(loss, "rescue", rescue) ? plugin_no_memory(swarm->call) : MEMORIES_OK;
 }

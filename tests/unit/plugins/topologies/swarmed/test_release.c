@@ -566,6 +566,19 @@ START_TEST(the_volume_of_the_only_node_is_named_from_the_defaults_1_2_on)
 }
 END_TEST
 
+START_TEST(the_notes_of_the_only_node_need_consent)
+{
+    swarmed_open_formed(1, 0, "");
+    ck_assert(!json_set_bool(json_ensure_object(swarmed_spec(), RULES_FIELD), RULE_HEAL_NEEDS_CONSENT, true));
+    swarmed_set_request("{'leaving':['manager-1'],'check':true,'keep_data':false}");
+
+    json_object *loss = json_at(json_get(swarmed_call(swarmed->release), "data_loss"), 0);
+    ck_assert_pstr_eq(json_get_string(loss, "reason"), "the volume memories-db is on this node only");
+    ck_assert_pstr_eq(json_get_string(loss, "rescue"),
+                      "if the node still runs, save the notes with memories backup, and restore them afterwards");
+}
+END_TEST
+
 START_TEST(during_an_election_a_volume_may_be_wherever_its_service_can_run)
 {
     swarmed_open_formed(3, 2,
@@ -779,6 +792,7 @@ int main(void)
     tcase_add_test(test_case, a_volume_does_not_go_unasked);
     tcase_add_loop_test(test_case, a_volume_is_named_while_its_node_is_down, 0, 2);
     tcase_add_loop_test(test_case, the_volume_of_the_only_node_is_named_from_the_defaults_1_2_on, 0, 2);
+    tcase_add_test(test_case, the_notes_of_the_only_node_need_consent);
     tcase_add_test(test_case, during_an_election_a_volume_may_be_wherever_its_service_can_run);
     tcase_add_test(test_case, the_notes_are_named_while_their_node_is_down);
     tcase_add_loop_test(test_case, reservations_need_room_on_the_nodes_that_stay, 0, 4);
