@@ -69,6 +69,7 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            (redesign->is_abandoned ? pending_put(changes, record, PENDING_ABANDONED, json_ref(yes))
                                    : pending_carry_over(changes, record)) ||
            pending_put(changes, record, PENDING_ACTION, json_ref(pending_get(record, PENDING_ACTION))) ||
+           pending_put(changes, record, PENDING_MIGRATION, json_ref(pending_get(record, PENDING_MIGRATION))) ||
            pending_put(changes, record, PENDING_REFERENCES, json_ref(pending_get(record, PENDING_REFERENCES))) ||
            pending_put(changes, record, PENDING_RESTORING, json_ref(pending_get(record, PENDING_RESTORING))) ||
            pending_put(changes, record, PENDING_UNCHECKED, json_ref(redesign->unchecked)) ||

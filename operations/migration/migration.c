@@ -64,9 +64,9 @@ static void name_copy_of_data(const struct migration *migration, memories_error 
     const char *path = copy_of_data(migration);
     if (path)
         error_cause(error,
-                    "the migrated data is in %s, which `memories deploy --from` can read; copy that file before you "
-                    "delete %s",
-                    path, migration->target->id);
+                    "the migrated data is in %s, which `memories deploy --from` can read; copy that file first, "
+                    "because `resume` and `delete` can remove it",
+                    path);
 }
 
 static int refuse_unseen_source(const struct migration *migration, json_object *resources, memories_error **error)
@@ -423,6 +423,25 @@ json_object *migration_resume(struct session *session, memories_error **error)
     if (migration_is_unfinished(session->record) && choose_direction(&migration, error))
         return NULL;
     return run(&migration, error);
+}
+
+int migration_guard_deletion(struct session *session, memories_error **error)
+{
+    json_object *journal = pending_get(session->record, PENDING_MIGRATION);
+    if (migration_phase_of(journal) != MIGRATION_ABORT)
+        return 0;
+
+    AUTO_JSON json_object *source = find_record(session->context, json_get_string(journal, "source"), NULL);
+    bool awaits_rollback = record_has_goal(source, "stopped") && migration_holds_source(source) &&
+                           json_says(pending_get(source, PENDING_MIGRATION), "target", session->id);
+    if (!awaits_rollback)
+        return 0;
+
+    error_set(error, MEMORIES_CONFLICT,
+              "%s is not deleted yet: until the migration is rolled back, it may have the last copy of the data",
+              session->id);
+    error_hint(error, "finish the rollback with: memories resume %s", record_id(source));
+    return MEMORIES_CONFLICT;
 }
 
 int migration_report_failure(struct session *session, memories_error **error)

@@ -228,6 +228,8 @@ static memories_deployment *change_goal(memories_context *context, const char *i
         AUTO_JSON json_object *serving = migration_resume(session, error);
         return serving && !migration_report_failure(session, error) ? outcome_of(serving, error) : NULL;
     }
+    if (change->reason == FOR_RESUME && migration_guard_deletion(session, error))
+        return NULL;
 
     AUTO_JSON json_object *before = NULL;
     int failed = carry_out(session, change, flags, &before, error);

@@ -137,3 +137,9 @@ expect 1 memories start shop
 expect 0 memories update shop swarm.yaml
 expect 0 memories resume shop
 get /uploads | finds first
+
+echo "the way back outlasts the replacement of all nodes"
+expect 0 memories heal shop --node manager-1 --allow-data-loss
+get /uploads | lacks first
+expect 0 memories migrate shop --undo --allow-data-loss
+get /uploads | finds first

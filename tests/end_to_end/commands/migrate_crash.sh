@@ -180,6 +180,10 @@ for command in "resume $old" "migrate $old --undo"; do
     contains "$err" "is lost, so the migration can't be undone"
     [ -s "$(named_copy)" ] || fail "the last copy is deleted, or not named"
 done
+copy=$(named_copy)
+expect 1 memories resume notes-next
+contains "$err" "memories resume $old"
+[ -s "$copy" ] || fail "the last copy is deleted"
 mv lost-node "$node"
 expect 0 memories resume "$old"
 deployments_are "notes standalone running"
