@@ -514,6 +514,9 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
 
 json_object *migration_undo(struct session *session, uint32_t flags, memories_error **error)
 {
+    if (migration_guard_deletion(session, error))
+        return NULL;
+
     struct migration migration = { 0 };
     AUTO_SESSION struct session *partner = NULL;
     int failed = open_recorded(&migration, session, &partner, error);

@@ -28,7 +28,7 @@ json_object *migration_begin(struct session *source, struct session *target, jso
 json_object *migration_resume(struct session *session, memories_error **error);
 json_object *migration_undo(struct session *session, uint32_t flags, memories_error **error);
 
-/* MEMORIES_CONFLICT if `resume` would delete the target of an interrupted rollback, whose source may be lost. */
+/* MEMORIES_CONFLICT for the target of an interrupted rollback: its source may be lost, so that comes first. */
 int migration_guard_deletion(struct session *session, memories_error **error);
 /* The error of a user's `resume` if a migration was rolled back unattended. It is reported once. */
 int migration_report_failure(struct session *session, memories_error **error);

@@ -70,8 +70,7 @@ bool record_has_worked(json_object *record)
 
 bool record_may_have_data(json_object *record)
 {
-    /* A pending restore still has its file, and no `heal` is possible before its end. */
-    return record_has_worked(record) || (migration_has_handed_over(record) && !pending_get(record, PENDING_RESTORING));
+    return record_has_worked(record) || migration_has_loaded(record);
 }
 
 bool record_is_release(json_object *record)

@@ -181,13 +181,37 @@ for command in "resume $old" "migrate $old --undo"; do
     [ -s "$(named_copy)" ] || fail "the last copy is deleted, or not named"
 done
 copy=$(named_copy)
-expect 1 memories resume notes-next
-contains "$err" "memories resume $old"
+for command in "resume notes-next" "migrate notes-next --undo"; do
+    # shellcheck disable=SC2086 # words
+    expect 1 memories $command
+    contains "$err" "memories resume $old"
+done
 [ -s "$copy" ] || fail "the last copy is deleted"
 mv lost-node "$node"
 expect 0 memories resume "$old"
 deployments_are "notes standalone running"
 
+echo "a new node that is lost after it has got the data is not replaced by an empty one"
+restore_phase() {
+    sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.restoring.phase' FROM deployments WHERE name = 'notes'"
+}
+kill_after_copy
+until [ "$(restore_phase)" = check ]; do
+    point=$((point + 1))
+    killed_at $point resume "$old"
+    equal "$code" 137
+done
+rm -r "$MEMORIES_STATE_DIR/local/$(id_of notes)/nodes/node1"
+for _ in "in the phase start" "in the phase finish"; do
+    expect 1 memories resume notes
+    contains "$err" "has disappeared"
+    contains "$err" "--undo --allow-data-loss"
+done
+expect 0 memories migrate notes --undo --allow-data-loss
+spaces_are_served
+expect 0 memories delete notes-next
+
+echo "without the old node, a failure is not rolled back"
 kill_after_copy
 rm -r "$node"
 expect 1 memories migrate notes --undo
