@@ -47,13 +47,9 @@ bool migration_holds_source(json_object *record)
     return migration_is_unfinished(record) && is_source(record);
 }
 
-bool migration_has_loaded(json_object *record)
+bool migration_has_handed_over(json_object *record)
 {
-    if (is_source(record))
-        return false;
-    if (phase_of(record) == MIGRATION_START)
-        return pending_is_restoring(record, "check");
-    return phase_of(record) == MIGRATION_FINISH && !pending_is_restoring(record, "wanted");
+    return phase_of(record) == MIGRATION_FINISH && !is_source(record);
 }
 
 bool migration_has_retired(json_object *record)
@@ -90,8 +86,7 @@ int migration_refuse_work(json_object *record, memories_error **error)
         return refuse_retired(record, error);
 
     /* A target that has failed after the handover may need an update. */
-    bool is_in_charge = phase_of(record) == MIGRATION_FINISH && !is_source(record);
-    if (!migration_is_unfinished(record) || is_in_charge)
+    if (!migration_is_unfinished(record) || migration_has_handed_over(record))
         return 0;
 
     const char *id = record_id(record);

@@ -31,8 +31,8 @@ int migration_set_phase(json_object *journal, enum migration_phase phase);
 bool migration_is_unfinished(json_object *record);
 /* Whether it is the source of such a migration. Its status does not tell: it serves during some of the phases. */
 bool migration_holds_source(json_object *record);
-/* Whether it is the target of such a migration, which would not load the data into a new node again. */
-bool migration_has_loaded(json_object *record);
+/* Whether it is the target of such a migration, and may have accepted writes. */
+bool migration_has_handed_over(json_object *record);
 /* Whether another deployment has taken its place, so that it must stay stopped. */
 bool migration_has_retired(json_object *record);
 /* Why its last migration was rolled back, if no user has been told; or NULL. Borrowed. */

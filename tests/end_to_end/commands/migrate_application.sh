@@ -104,6 +104,32 @@ expect 0 memories deploy --from "$MEMORIES_STATE_DIR"/undone/*.backup --name sav
 curl -sSf --noproxy '*' -m 20 "http://$(memories services saved --json | jq -r '.. | .addresses? // empty | .[0] // empty' | sed -n 1p)/uploads" | finds later
 expect 0 memories delete saved shop-next
 
+echo "a node that is lost after it has got the files is not replaced by an empty one"
+phase_of() { sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.$1.phase' FROM deployments WHERE name = 'shop'"; }
+# kill_until WORK PHASE ARGUMENT…: runs the command again and again, each time until a later commit of the store
+kill_until() {
+    work=$1 wanted=$2 point=0
+    shift 2
+    until [ "$(phase_of "$work")" = "$wanted" ]; do
+        point=$((point + 1))
+        expect 137 env MEMORIES_CRASH_AT=$point "$builddir/tests/end_to_end/memories-crash" "$@"
+    done
+}
+expect 137 env MEMORIES_CRASH_AT=8 "$builddir/tests/end_to_end/memories-crash" migrate shop swarm.yaml
+kill_until restoring wanted resume shop
+kill_until restoring check resume shop
+
+node=$MEMORIES_STATE_DIR/local/$(memories show shop --json | jq -r .deployment_id)/nodes/manager-1
+supervisor=$(pgrep -f "^[^ ]*memories-node .*$node")
+kill "$supervisor"
+wait_until 60 test ! -e "/proc/$supervisor"
+rm -r "$node"
+expect 1 memories resume shop
+contains "$err" "has disappeared"
+expect 0 memories migrate shop --undo --allow-data-loss
+get /uploads | finds first
+expect 0 memories delete shop-next
+
 echo "a failing release is rolled back also with kept files"
 expect 1 memories migrate shop swarm.yaml --set 'workload.release=["false"]'
 contains "$err" "the migration was rolled back"
