@@ -12,6 +12,7 @@
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/uses/uses.h"
 
 /* ---- Before the target has taken a write ---- */
@@ -58,6 +59,19 @@ int backward_abort(struct migration *migration, memories_error **error)
 
 /* ---- Later: the target stays, stopped, with its data ---- */
 
+/* The wait for a lost node would keep the site down until the time limit. */
+static int stop_programs(struct session *target, memories_error **error)
+{
+    AUTO_JSON json_object *lost = session_find_lost(target, error);
+    if (!lost)
+        return MEMORIES_FAILED;
+
+    struct lh_entry *first = json_first_entry(lost);
+    if (first)
+        return error_set(error, MEMORIES_CONFLICT, "%s is lost or broken", (const char *)lh_entry_k(first));
+    return session_quiesce(target, error);
+}
+
 /* The target takes no write after the one that the file has last. */
 static int write_last_backup(struct session *target, const char *path, memories_error **error)
 {
@@ -67,7 +81,7 @@ static int write_last_backup(struct session *target, const char *path, memories_
     int failed = backup_output_open(&output, target, path, &options, error);
     output.is_final = true;
     if (!failed && restore_is_live(target->topology))
-        failed = session_quiesce(target, error);
+        failed = stop_programs(target, error);
     return failed ? failed : backup_data_read(target, NULL, &output, error);
 }
 

@@ -126,7 +126,8 @@ wait_until 60 test ! -e "/proc/$supervisor"
 rm -r "$node"
 expect 1 memories resume shop
 contains "$err" "has disappeared"
-expect 0 memories migrate shop --undo --allow-data-loss
+expect 0 memories migrate shop --undo --allow-data-loss --timeout 5m
+contains "$err" "manager-1 is lost"
 get /uploads | finds first
 expect 0 memories delete shop-next
 
