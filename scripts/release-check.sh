@@ -22,9 +22,13 @@ check_portable() {
 
     export MEMORIES_TEST_TARBALL="$tarball" MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$clone/build/machine-root}"
     plugins/providers/local/machine/memories-machine-root --package nftables || return
+    export MEMORIES_CLOUD_ROOT="${MEMORIES_CLOUD_ROOT:-$clone/build/cloud-root}"
+    scripts/cloud-root.sh "$MEMORIES_CLOUD_ROOT" || return
     make_in_copy for-tests || return
 
-    tests/run tests/portable/bare.sh && tests/run tests/portable/image.sh
+    for name in portable/bare portable/image end_to_end/aws/django_booted end_to_end/ssh/cross; do
+        tests/run "tests/$name.sh" || return
+    done
 }
 
 run_step() (

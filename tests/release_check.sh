@@ -4,7 +4,7 @@
 . "${srcdir:-.}/tests/assert.sh"
 command -v git >/dev/null || skip "git is not installed"
 [ "$(id -u)" -eq 0 ] || skip "not root"
-unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE MEMORIES_MACHINE_ROOT MEMORIES_RELEASE_DIR
+unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE MEMORIES_MACHINE_ROOT MEMORIES_CLOUD_ROOT MEMORIES_RELEASE_DIR
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1 NOTES="$test_dir"
 
 commit() { git -c user.name=Ann -c user.email=ann@example.org commit -qam change; }
@@ -20,11 +20,12 @@ echo "${REPORT:-}"
 [ "$1" != --user ] || [ -e "$NOTES/mended" ]'
 done
 
-# Stand-ins for the step `portable`: the tarball, the root file system, and a build whose test of the image ends with IMAGE_CODE.
+# Stand-ins for the step `portable`: the tarball, the root file systems, and a build whose test of the image ends with IMAGE_CODE.
 stand_in scripts/portable.sh 'mkdir "$1" && touch "$1/memories-1-linux-$(uname -m | sed s/aarch64/arm64/).tar.xz"'
 stand_in plugins/providers/local/machine/memories-machine-root 'mkdir -p "$MEMORIES_MACHINE_ROOT"'
+stand_in scripts/cloud-root.sh 'mkdir -p "$1"'
 stand_in configure 'install -D ../run tests/run'
-stand_in run 'test -f "$MEMORIES_TEST_TARBALL" && test -d "$MEMORIES_MACHINE_ROOT" || exit 1
+stand_in run 'test -f "$MEMORIES_TEST_TARBALL" && test -d "$MEMORIES_MACHINE_ROOT" && test -d "$MEMORIES_CLOUD_ROOT" || exit 1
 [ "$1" != tests/portable/image.sh ] || exit "$IMAGE_CODE"'
 stand_in "$test_dir/bin/autoreconf" :
 stand_in "$test_dir/bin/make" :

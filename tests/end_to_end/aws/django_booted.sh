@@ -4,8 +4,10 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/cloud_django.sh"
+. "$srcdir/tests/end_to_end/lib/packages.sh"
 
 cloud_booted_machines
 start_aws
+use_chosen_installation
 terminate_machine() { cloud_steer terminate "[\"$(machine_of)\"]"; }
 django_lives

@@ -3,7 +3,9 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/acme.sh"
 . "$srcdir/tests/end_to_end/lib/router.sh"
+. "$srcdir/tests/end_to_end/lib/packages.sh"
 other=$MEMORIES_CROSS_ARCHITECTURE
+[ -z "${MEMORIES_TEST_TARBALL:-}" ] || other=$(uname -m | sed 's/x86_64/arm64/; s/aarch64/x86_64/')
 case $other in
 arm64) cpu=aarch64 ;;
 x86_64) cpu=x86_64 ;;
@@ -50,6 +52,7 @@ contains "$err" "and the host host1 is $other"
 shows "http://$(host_address 2):8000" first
 
 echo "a site gets its certificate, and an update"
+use_chosen_installation
 expect 0 memories doctor ssh --set 'hosts=[host1]'
 printf %s "$out" | lacks gateway
 site shop host1 8080 "domain: shop.test, acme: {directory: '$acme_directory', root: '$acme_root', resolver: '$acme_resolver'}"
