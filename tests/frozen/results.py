@@ -15,7 +15,8 @@ MASKS = [
 ]
 # Only the type of these fields is frozen: they are prose for people, or depend on the machine.
 VARYING = {"message", "hint", "cause", "notes", "warnings", "why", "summary", "description", "actor", "bytes",
-           "days_left", "instance_id", "data", "space", "version", "MEMORIES_SERVER_TOKEN", "PGPASSWORD"}
+           "days_left", "instance_id", "data", "space", "version", "MEMORIES_SERVER_TOKEN", "PGPASSWORD",
+           "current_release", "health_conditions", "no_changes", "node_memory", "not_backed_up", "software", "up_ms"}
 TYPES = {str: "<string>", int: "<number>", float: "<number>", bool: "<boolean>", list: "<array>", dict: "<object>"}
 TYPE_NAMES = ["string", "number", "boolean", "array", "object", "null"]  # from a step that prints only types
 LABELLED = re.compile(r"([A-Z][\w ]*): (.*)")
