@@ -59,16 +59,15 @@ int backward_abort(struct migration *migration, memories_error **error)
 
 /* ---- Later: the target stays, stopped, with its data ---- */
 
-/* The wait for a lost node would keep the site down until the time limit. */
+/* Without any node the wait would keep the site down until the time limit. While one is left, it may have the data. */
 static int stop_programs(struct session *target, memories_error **error)
 {
     AUTO_JSON json_object *lost = session_find_lost(target, error);
     if (!lost)
         return MEMORIES_FAILED;
 
-    struct lh_entry *first = json_first_entry(lost);
-    if (first)
-        return error_set(error, MEMORIES_CONFLICT, "%s is lost or broken", (const char *)lh_entry_k(first));
+    if ((size_t)json_object_object_length(lost) == json_count(record_nodes(target->record)))
+        return error_set(error, MEMORIES_CONFLICT, "all its nodes are lost or broken");
     return session_quiesce(target, error);
 }
 

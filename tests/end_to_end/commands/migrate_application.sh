@@ -127,7 +127,7 @@ rm -r "$node"
 expect 1 memories resume shop
 contains "$err" "has disappeared"
 expect 0 memories migrate shop --undo --allow-data-loss --timeout 5m
-contains "$err" "manager-1 is lost"
+contains "$err" "all its nodes are lost"
 get /uploads | finds first
 expect 0 memories delete shop-next
 
