@@ -196,6 +196,8 @@ class Holding(Case):
                     member.put(key, "of another server")
 
         def check(lost, afterwards, method, status, **headers):
+            # A read waits for the previous write. A server that lacks that write first sends a transaction that fails.
+            texts(server)
             wire.losses.append((lost, afterwards))
             before = member.revision()
             answer = server.ask(method, "/v1/memories/a", {"text": "x"} if method == "PUT" else None, headers=headers)
