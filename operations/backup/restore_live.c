@@ -9,7 +9,8 @@
  *                                            programs start
  *     {"phase": "save", "token"}             the old data are copied to this machine
  *     {"phase": "fill", "token"}             the new data replace them
- *     {"phase": "check"}                     the programs start, and have to work
+ *     {"phase": "check", "filled"}           the programs start, and have to work; "filled" names the nodes that
+ *                                            have received data, if the topology reports them
  *     {"phase": "undo", "new_nodes"}         they do not: the old data are put back
  */
 #include <errno.h>
@@ -104,6 +105,15 @@ static int save_former(struct session *session, memories_error **error)
 
 /* ---- Putting data into the nodes ---- */
 
+static int note_filled(struct session *session, json_object *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *state = json_copy(pending_get(session->record, PENDING_RESTORING));
+    if (json_set(state, "filled", json_ref(nodes)))
+        return error_no_memory(error);
+
+    return session_set_pending(session, PENDING_RESTORING, STEAL(state), error);
+}
+
 /* undone: a file with new data that did not work and have to leave the nodes; NULL: there is none. */
 static int fill(struct session *session, const char *path, const char *undone, memories_error **error)
 {
@@ -119,6 +129,9 @@ static int fill(struct session *session, const char *path, const char *undone, m
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "loading the data into the nodes");
     const struct call_environment environment = undone ? session->environment : session_transfer_environment(session);
     int failed = call_document(session->topology, &environment, "restore", request, &answer, error);
+    json_object *filled = json_get_array(answer, "nodes");
+    if (!failed && filled && !undone)
+        failed = note_filled(session, filled, error);
     return failed || !node_data_are_here(session->provider) ? failed : node_data_sync(session, error);
 }
 

@@ -164,7 +164,9 @@ static int design_with_access(struct redesign *redesign, bool runs, memories_err
 static int refuse_during_restore(const struct session *session, const struct update *update, memories_error **error)
 {
     bool replaces_nodes = update->reason == FOR_HEAL && (update->replaced || json_first_entry(update->rebuilt));
-    return replaces_nodes && restore_can_fill_new_nodes(session) ? 0 : restore_refuse_pending(session, error);
+    if (replaces_nodes && (restore_can_fill_new_nodes(session) || restore_has_passed(session)))
+        return 0;
+    return restore_refuse_pending(session, error);
 }
 
 int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)

@@ -11,6 +11,7 @@
 #include "operations/data/data_disks.h"
 #include "operations/data/inventory.h"
 #include "operations/data/inventory_report.h"
+#include "operations/record/migration.h"
 #include "operations/session/events.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
@@ -41,20 +42,38 @@ static json_object *loss_of(struct session *session, const char *node, const str
     return failed ? NULL : STEAL(loss);
 }
 
+/* Whether an unfinished restore has delivered its data, and will not send them again. */
+static bool is_filled(json_object *record)
+{
+    return pending_is_restoring(record, "put") || pending_is_restoring(record, "check");
+}
+
+/* Unless the topology has named the nodes that received data, all that store data did. */
+static bool has_restored_data(json_object *record, json_object *holders, const char *node)
+{
+    json_object *filled = json_get_array(pending_get(record, PENDING_RESTORING), "filled");
+    if (!is_filled(record))
+        return false;
+    return filled ? json_has_string(filled, node) : json_get(holders, node) != NULL;
+}
+
 struct keeping {
+    json_object *record;
     json_object *by_node; /* {name: data} */
     json_object *settled; /* {name: …} of the nodes that keep their data disks, or whose loss is told already */
     json_object *present; /* {name: resource} of the recorded nodes */
     bool all;             /* every node has data that the others rely on */
-    bool is_used;         /* record_may_have_data */
 };
 
 static bool loses_data(const struct keeping *keeping, const char *node, const struct plan_operation *operation)
 {
     if (!node || json_get(keeping->settled, node) || !(keeping->all || json_get(keeping->by_node, node)))
         return false;
+    if (record_may_have_data(keeping->record) || has_restored_data(keeping->record, keeping->by_node, node))
+        return true;
+
     /* after a first deployment that failed, no node has worked and nobody has used the cluster */
-    return keeping->is_used || (!keeping->all && operation->why != REASON_LOST && operation->why != REASON_BROKEN);
+    return !keeping->all && operation->why != REASON_LOST && operation->why != REASON_BROKEN;
 }
 
 /* The node whose data disk the operation replaces, or deletes while the node stays; else NULL. The disks of nodes that
@@ -127,11 +146,11 @@ json_object *replacement_losses(struct session *session, json_object *spec, cons
     AUTO_JSON json_object *disks = data_disks_sound(session, recorded);
     AUTO_JSON json_object *present = json_index(recorded, "node");
     struct keeping keeping = {
+        .record = session->record,
         .by_node = by_node,
         .settled = disks,
         .present = present,
         .all = !json_get_bool(json_get_object(spec, "rollout"), "replace", true),
-        .is_used = record_may_have_data(session->record),
     };
     int failed = !by_node || !losses || !disks || !present || add_losses(session, spec, plan, &keeping, losses);
     return failed ? error_null(error) : STEAL(losses);
@@ -201,11 +220,29 @@ static char *list_nodes(struct session *session, json_object *losses)
     return buffer_take(&text);
 }
 
+static bool is_unproven_restore(json_object *record)
+{
+    bool is_new = json_get(pending_get(record, PENDING_RESTORING), "file");
+    return is_new && is_filled(record) && !record_has_worked(record);
+}
+
+/* `heal` is refused until the restored data have worked. A migration gives its own advice. */
+static int refuse_gone_in_restore(const struct session *session, memories_error **error)
+{
+    error_cause(error, "the restore has already delivered its data, so a replacement would be empty");
+    if (!migration_is_unfinished(session->record))
+        error_deployment_hint(error, "run `memories delete %s`, and deploy the backup again", session->id);
+    return MEMORIES_CONFLICT;
+}
+
 static int refuse_gone(struct session *session, json_object *loss, memories_error **error)
 {
     const char *node = json_get_string(loss, "node");
     const char *path = json_string_at(json_get_array(loss, "paths"), 0);
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s", node, session->id, json_get_string(loss, "reason"));
+    if (is_unproven_restore(session->record))
+        return refuse_gone_in_restore(session, error);
+
     ERROR_MARK(error, needs_heal);
     if (session->topology->ops.topology.release) {
         error_deployment_hint(error, "replace the lost node with: memories heal %s", session->id);
@@ -277,7 +314,8 @@ int replacement_approve(struct session *session, const struct plan *plan, const 
     if (except->nodes && !except->are_not_lost && plan->unit_count && !session->command.certificates_ended)
         return error_set(error, MEMORIES_CONFLICT, "some nodes of %s no longer exist", session->id);
     /* `delete` is meant to take all data. */
-    if (!record_may_have_data(session->record) || record_has_goal(session->record, "deleted"))
+    bool has_data = record_may_have_data(session->record) || is_filled(session->record);
+    if (!has_data || record_has_goal(session->record, "deleted"))
         return 0;
     AUTO_JSON json_object *losses = replacement_losses(session, record_spec(session->record), plan, error);
     return losses ? replacement_refuse(session, losses, error) : MEMORIES_NO_MEMORY;

@@ -59,16 +59,11 @@ int backward_abort(struct migration *migration, memories_error **error)
 
 /* ---- Later: the target stays, stopped, with its data ---- */
 
-/* Without any node the wait would keep the site down until the time limit. While one is left, it may have the data. */
+/* The topology must know which nodes are lost, or its wait would keep the site down until the time limit. */
 static int stop_programs(struct session *target, memories_error **error)
 {
-    AUTO_JSON json_object *lost = session_find_lost(target, error);
-    if (!lost)
-        return MEMORIES_FAILED;
-
-    if ((size_t)json_object_object_length(lost) == json_count(record_nodes(target->record)))
-        return error_set(error, MEMORIES_CONFLICT, "all its nodes are lost or broken");
-    return session_quiesce(target, error);
+    AUTO_JSON json_object *resources = session_refresh(target, error);
+    return resources ? session_quiesce(target, error) : MEMORIES_FAILED;
 }
 
 /* The target takes no write after the one that the file has last. */

@@ -70,9 +70,7 @@ bool record_has_worked(json_object *record)
 
 bool record_may_have_data(json_object *record)
 {
-    if (record_has_worked(record) || (migration_is_unfinished(record) && pending_is_restoring(record, "check")))
-        return true;
-    return migration_has_handed_over(record) && !pending_is_restoring(record, "wanted");
+    return record_has_worked(record) || (migration_has_handed_over(record) && !pending_is_restoring(record, "wanted"));
 }
 
 bool record_is_release(json_object *record)

@@ -33,7 +33,7 @@ json_object *record_own_program(json_object *record);
 bool record_has_goal(json_object *record, const char *goal);
 /* Whether the deployment has ever worked as a whole. */
 bool record_has_worked(json_object *record);
-/* Whether a new node would lack data: the deployment has worked, or a migration has loaded them. */
+/* Whether any new node may lack data: the deployment has worked, or a migration has handed its clients over. */
 bool record_may_have_data(json_object *record);
 /* Whether it has worked with the recorded configuration, whatever has become of it since: that is then a release. */
 bool record_is_release(json_object *record);

@@ -151,16 +151,48 @@ static int32_t set_services(struct swarm *swarm)
 
 /* ---- Around a backup, which repairs nothing ---- */
 
+static bool is_lost(const struct swarm_node *node)
+{
+    return text_equals(node->state, "absent") || text_equals(node->state, "broken");
+}
+
+static int32_t refuse_lost(struct swarm *swarm, const char *problem)
+{
+    const char *hint = swarm_format(swarm, "see how to repair the swarm with: memories status %s", swarm->deployment);
+    return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL, hint, "%s", problem);
+}
+
+/* A wait does not bring lost managers back. */
+static int32_t check_quorum(struct swarm *swarm)
+{
+    struct managers managers = swarm_count_managers(swarm);
+    size_t lost = 0;
+    array_each(swarm->nodes, swarm->count, node)
+        lost += swarm_wants_manager(node) && is_lost(node);
+
+    if (managers.count - lost >= managers.needed)
+        return MEMORIES_OK;
+    return refuse_lost(swarm, swarm_format(swarm, "the swarm has no quorum, because it has lost %zu of %zu managers",
+                                           lost, managers.count));
+}
+
 /* Only nodes with volumes are needed. That of memories-db is not: other tasks have copies of its notes. */
 static int32_t await_holders(struct swarm *swarm)
 {
     AUTO_JSON json_object *places = volumes_find_own(swarm);
     if (!places)
         return plugin_no_memory(swarm->call);
-    bool is_needed = !copies_are_told(swarm);
+
+    bool is_needed = server_is_planned(swarm->spec) && !copies_are_told(swarm);
     json_each_member(places, volume, nodes) {
-        array_each(swarm->nodes, swarm->count, node)
-            is_needed |= !node->swarm_state && json_get(nodes, node->name);
+        array_each(swarm->nodes, swarm->count, node) {
+            if (!json_get(nodes, node->name))
+                continue;
+            if (is_lost(node))
+                return refuse_lost(swarm,
+                                   swarm_format(swarm, "%s, which stores volume %s, is lost", node->name, volume));
+            is_needed |= !node->swarm_state;
+        }
     }
     return is_needed ? form_await_engines(swarm) : MEMORIES_OK;
 }
@@ -208,7 +240,7 @@ typedef int32_t converge_step(struct swarm *swarm);
 static converge_step *const *choose_steps(json_object *request)
 {
     static converge_step *const before_backup[] = {
-        swarm_ask, await_holders, need_manager, form_read_lists, stop_for_backup, NULL,
+        swarm_ask, check_quorum, await_holders, need_manager, form_read_lists, stop_for_backup, NULL,
     };
     static converge_step *const after_backup[] = {
         swarm_ask, need_manager, form_read_lists, start_stopped, backup_sweep, NULL,

@@ -4,6 +4,7 @@ plain_tests += %D%/clouds.sh %D%/durable.sh %D%/full_disk.sh %D%/guarded_bucket.
 system_tests += %D%/booted.sh %D%/machine_links_booted.sh %D%/own_key_booted.sh %D%/swarmed.sh
 sanitized_tests += %D%/inventory.sh %D%/kept_loss.sh %D%/node_mounts.sh %D%/silent_server.sh %D%/way_back.sh
 sanitized_tests += %D%/plugin_versions.sh
+system_tests += %D%/lost_node.sh
 
 # Into another topology.
 sanitized_tests += %D%/transfer.sh %D%/transfer_formats.sh

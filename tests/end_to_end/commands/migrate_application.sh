@@ -4,6 +4,7 @@
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
+. "$srcdir/tests/end_to_end/lib/crashes.sh"
 need_swarm
 
 cd "$test_dir" || exit 1
@@ -105,29 +106,14 @@ curl -sSf --noproxy '*' -m 20 "http://$(memories services saved --json | jq -r '
 expect 0 memories delete saved shop-next
 
 echo "a node that is lost after it has got the files is not replaced by an empty one"
-phase_of() { sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.$1.phase' FROM deployments WHERE name = 'shop'"; }
-# kill_until WORK PHASE ARGUMENT…: runs the command again and again, each time until a later commit of the store
-kill_until() {
-    work=$1 wanted=$2 point=0
-    shift 2
-    until [ "$(phase_of "$work")" = "$wanted" ]; do
-        point=$((point + 1))
-        expect 137 env MEMORIES_CRASH_AT=$point "$builddir/tests/end_to_end/memories-crash" "$@"
-    done
-}
-expect 137 env MEMORIES_CRASH_AT=8 "$builddir/tests/end_to_end/memories-crash" migrate shop swarm.yaml
-kill_until restoring wanted resume shop
-kill_until restoring check resume shop
-
-node=$MEMORIES_STATE_DIR/local/$(memories show shop --json | jq -r .deployment_id)/nodes/manager-1
-supervisor=$(pgrep -f "^[^ ]*memories-node .*$node")
-kill "$supervisor"
-wait_until 60 test ! -e "/proc/$supervisor"
-rm -r "$node"
+killed_at 8 migrate shop swarm.yaml
+equal "$code" 137
+kill_until "has_phase shop restoring check" resume shop
+lose_node shop manager-1
 expect 1 memories resume shop
 contains "$err" "has disappeared"
 expect 0 memories migrate shop --undo --allow-data-loss --timeout 5m
-contains "$err" "all its nodes are lost"
+contains "$err" "has lost 1 of 1 managers"
 get /uploads | finds first
 expect 0 memories delete shop-next
 
@@ -151,7 +137,7 @@ expect 1 memories resume shop
 contains "$err" "start the deployment first: memories start shop"
 
 echo "its node is not replaced without consent, although it has never been healthy"
-node=$MEMORIES_STATE_DIR/local/$(memories show shop --json | jq -r .deployment_id)/nodes/manager-1
+node=$(node_directory shop manager-1)
 mv "$node" lost-node
 expect 1 memories start shop
 contains "$err" "has disappeared"
@@ -169,4 +155,26 @@ echo "the way back outlasts the replacement of all nodes"
 expect 0 memories heal shop --node manager-1 --allow-data-loss
 get /uploads | lacks first
 expect 0 memories migrate shop --undo --allow-data-loss
+get /uploads | finds first
+expect 0 memories delete shop-next
+
+echo "the way back saves the writes if a lost node has no volume, and does not wait for a lost node that has one"
+migrate_to_three() {
+    expect 0 memories migrate shop swarm.yaml --set swarm.worker_nodes=2
+    curl -sSf --noproxy '*' -m 20 -d "$1" "$url/"
+    holder=$(memories services shop --json | jq -r '.[] | select(.name == "web") | .tasks[0].node')
+    rm -f "$MEMORIES_STATE_DIR"/undone/*.backup
+}
+migrate_to_three saved-upload
+spare=worker-1
+[ "$holder" != $spare ] || spare=worker-2
+lose_node shop $spare
+expect 0 memories migrate shop --undo --allow-data-loss --timeout 3m
+finds -a saved-upload "$MEMORIES_STATE_DIR"/undone/*.backup
+expect 0 memories delete shop-next
+
+migrate_to_three lost-upload
+lose_node shop "$holder"
+expect 0 memories migrate shop --undo --allow-data-loss --timeout 3m
+contains "$err" "$holder, which stores volume"
 get /uploads | finds first

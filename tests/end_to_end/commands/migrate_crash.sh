@@ -6,6 +6,7 @@
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/migration.sh"
 . "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/crashes.sh"
 command -v etcd >/dev/null || skip "etcd is not installed"
 
 cd "$test_dir" || exit 1
@@ -14,15 +15,7 @@ echo "{name: notes, topology: consensus, config: {$server, consensus: {min_nodes
 expect 0 memories deploy one.yaml
 fill_spaces
 
-# killed_at POINT ARGUMENT…: $code is 137, or 0 if the command has fewer points
-killed_at() {
-    crash_at=$1 code=0
-    shift
-    MEMORIES_CRASH_AT=$crash_at "$builddir/tests/end_to_end/memories-crash" "$@" >killed.log 2>&1 || code=$?
-    [ $code = 137 ] || [ $code = 0 ] || fail "it has ended with $code: $(cat killed.log)"
-}
-
-phase() { sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.migration.phase' FROM deployments WHERE name = 'notes'"; }
+phase() { phase_of notes migration; }
 topology() { memories show notes --json | jq -r .topology; }
 
 # kill_in PHASE ARGUMENT…: at the first point at which both records have it
@@ -192,16 +185,9 @@ expect 0 memories resume "$old"
 deployments_are "notes standalone running"
 
 echo "a new node that is lost after it has got the data is not replaced by an empty one"
-restore_phase() {
-    sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.restoring.phase' FROM deployments WHERE name = 'notes'"
-}
 kill_after_copy
-until [ "$(restore_phase)" = check ]; do
-    point=$((point + 1))
-    killed_at $point resume "$old"
-    equal "$code" 137
-done
-rm -r "$MEMORIES_STATE_DIR/local/$(id_of notes)/nodes/node1"
+kill_until "has_phase notes restoring check" resume "$old"
+lose_node notes node1
 for _ in "in the phase start" "in the phase finish"; do
     expect 1 memories resume notes
     contains "$err" "has disappeared"

@@ -7,6 +7,7 @@ EXTRA_DIST += %D%/aws.sh %D%/aws_cloud.py %D%/azure.sh %D%/azure_cloud.py %D%/cl
 	%D%/full_etcd.sh %D%/golden.sh %D%/guide.sh %D%/healing.sh %D%/machine.sh %D%/registry.sh %D%/server.sh %D%/simulated_cloud.py %D%/swarm.sh \
 	%D%/worker.sh %D%/load.py %D%/load.sh %D%/local_balancer.sh %D%/load_notes.sh %D%/load_swarm.sh %D%/shop.c %D%/shop.sh
 EXTRA_DIST += %D%/agent_backups.sh
+EXTRA_DIST += %D%/crashes.sh
 EXTRA_DIST += %D%/haproxy-has-http2 %D%/http2.py %D%/own_site.sh
 EXTRA_DIST += %D%/postgres_data.sh
 EXTRA_DIST += %D%/archive.sh %D%/cheap_restic_key.py %D%/bucket.sh %D%/bucket_steps.sh %D%/seaweedfs.sh %D%/azurite.sh %D%/vendors.sh

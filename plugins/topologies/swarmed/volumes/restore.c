@@ -302,6 +302,18 @@ static int32_t undo(struct swarm *swarm, const struct restore *former, const cha
                          leave_others(swarm, former, &undone), put_back(swarm, former, &undone));
 }
 
+/* The result names the nodes that receive a volume. */
+static json_object *make_result(const struct restore *restore)
+{
+    AUTO_JSON json_object *receivers = json_object_new_object();
+    json_each(restore->contents.copies, copy) {
+        const char *node = json_get_string(copy, "to");
+        if (node && json_set_bool(receivers, node, true))
+            return NULL;
+    }
+    return receivers ? json_build(JSON_NEW("nodes", json_keys(receivers))) : NULL;
+}
+
 int32_t swarmed_restore(struct memories_call *call, const char *request)
 {
     AUTO_RESTORE struct restore restore = { .call = call };
@@ -318,5 +330,5 @@ int32_t swarmed_restore(struct memories_call *call, const char *request)
         code = put_back(&swarm, &restore, &(struct restore){ .call = call });
     if (code)
         return code;
-    return swarm.out_of_memory ? plugin_no_memory(call) : plugin_result(call, json_object_new_object());
+    return swarm.out_of_memory ? plugin_no_memory(call) : plugin_result(call, make_result(&restore));
 }
