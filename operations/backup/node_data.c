@@ -212,11 +212,12 @@ static int take_step_there(struct session *session, json_object *node, const str
     AUTO_FREE const char **arguments = words ? child_arguments(words) : NULL;
     if (!arguments)
         return error_no_memory(error);
+
     /* The host keys of machines that were just created can't be known yet. */
+    bool may_be_new = pending_is_restoring(session->record, "wanted") || session->command.has_successors;
     const struct node_command command = { .node = json_get_string(node, "name"),
                                           .words = arguments,
-                                          .trust = pending_is_restoring(session->record, "wanted") ? EXEC_NEW_MACHINE
-                                                                                                   : EXEC_KNOWN_MACHINE,
+                                          .trust = may_be_new ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE,
                                           .doing = describe(step->name),
                                           .file = step->file,
                                           .output = step->output,

@@ -48,15 +48,6 @@ bool restore_can_fill_new_nodes(const struct session *session)
     return has_all_data && restore_is_live(session->topology) && !restore_lacks_files(session);
 }
 
-bool restore_has_passed(const struct session *session)
-{
-    json_object *record = session->record;
-    bool is_new = json_get_string(pending_get(record, PENDING_RESTORING), "file");
-    if (is_new && pending_is_restoring(record, "check"))
-        return record_has_worked(record);
-    return pending_is_restoring(record, "end");
-}
-
 static int refuse_without_files(const struct session *session, memories_error **error)
 {
     json_object *state = pending_get(session->record, PENDING_RESTORING);

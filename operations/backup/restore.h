@@ -58,9 +58,6 @@ bool restore_lacks_files(const struct session *session);
 /* Whether this machine has all the data that the nodes are to end with, and has yet to send them. */
 bool restore_can_fill_new_nodes(const struct session *session);
 
-/* Whether the restored data have worked, and the pending restore can no longer be rolled back. */
-bool restore_has_passed(const struct session *session);
-
 /* To be called before the nodes are started: does the recorded phases that come before their start. */
 int restore_begin(struct session *session, memories_error **error);
 /* To be called when the nodes run, but do not work as a whole yet: does the rest for nodes that get their data while

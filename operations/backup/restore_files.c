@@ -309,9 +309,19 @@ static int begin(struct session *session, memories_error **error)
     return is_here(session) ? take_phases(session, error) : take_back_beside_lost(session, error);
 }
 
+/* A machine that replaces a lost one during a restore is still booting. */
+static int await_successors(struct session *session, memories_error **error)
+{
+    json_object *record = session->record;
+    bool has_data = record_has_unproven_restore(record) || record_has_proven_restore(record);
+    return has_data && session->command.has_successors ? node_data_await(session, error) : 0;
+}
+
 static int fill(struct session *session, memories_error **error)
 {
-    return is_here(session) ? 0 : take_phases(session, error);
+    if (is_here(session))
+        return 0;
+    return FIRST_FAILURE(await_successors(session, error), take_phases(session, error));
 }
 
 /* On this machine nothing watches whether a program ends over its files later, so the former ones stay at hand. */

@@ -33,6 +33,7 @@
 #include "operations/session/lineages.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* The request for a deployment that has no nodes yet. */
@@ -264,6 +265,22 @@ static int open_way_back(struct session *session, struct way_back **way, memorie
     return *way ? 0 : watchdog_open(session, WATCHDOG_FINISH, way, error);
 }
 
+/* With lost nodes, the topology may refuse the backup before anything is stopped or recorded. */
+static int check_lost_nodes(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *lost = session_find_lost(session, NULL);
+    AUTO_JSON json_object *answer = NULL;
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!json_first_entry(lost) || restore_live_ask_way_back(session, &answer, &problem) != MEMORIES_CONFLICT)
+        return 0;
+    return error_move(error, STEAL(problem));
+}
+
+static int check_halt(struct session *session, memories_error **error)
+{
+    return FIRST_FAILURE(check_lost_nodes(session, error), end_former_way_back(session, error));
+}
+
 static int halt(struct session *session, struct way_back **way, memories_error **error)
 {
     int failed = open_way_back(session, way, error);
@@ -280,5 +297,5 @@ const struct restore_method restore_live = { .first_phase = "save",
                                              .begin = begin,
                                              .fill = take_phases,
                                              .undo = undo,
-                                             .check_halt = end_former_way_back,
+                                             .check_halt = check_halt,
                                              .halt = halt };

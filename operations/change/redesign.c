@@ -164,7 +164,7 @@ static int design_with_access(struct redesign *redesign, bool runs, memories_err
 static int refuse_during_restore(const struct session *session, const struct update *update, memories_error **error)
 {
     bool replaces_nodes = update->reason == FOR_HEAL && (update->replaced || json_first_entry(update->rebuilt));
-    if (replaces_nodes && (restore_can_fill_new_nodes(session) || restore_has_passed(session)))
+    if (replaces_nodes && (restore_can_fill_new_nodes(session) || record_has_proven_restore(session->record)))
         return 0;
     return restore_refuse_pending(session, error);
 }

@@ -42,17 +42,11 @@ static json_object *loss_of(struct session *session, const char *node, const str
     return failed ? NULL : STEAL(loss);
 }
 
-/* Whether an unfinished restore has delivered its data, and will not send them again. */
-static bool is_filled(json_object *record)
-{
-    return pending_is_restoring(record, "put") || pending_is_restoring(record, "check");
-}
-
 /* Unless the topology has named the nodes that received data, all that store data did. */
 static bool has_restored_data(json_object *record, json_object *holders, const char *node)
 {
     json_object *filled = json_get_array(pending_get(record, PENDING_RESTORING), "filled");
-    if (!is_filled(record))
+    if (!record_has_unproven_restore(record))
         return false;
     return filled ? json_has_string(filled, node) : json_get(holders, node) != NULL;
 }
@@ -220,12 +214,6 @@ static char *list_nodes(struct session *session, json_object *losses)
     return buffer_take(&text);
 }
 
-static bool is_unproven_restore(json_object *record)
-{
-    bool is_new = json_get(pending_get(record, PENDING_RESTORING), "file");
-    return is_new && is_filled(record) && !record_has_worked(record);
-}
-
 /* `heal` is refused until the restored data have worked. A migration gives its own advice. */
 static int refuse_gone_in_restore(const struct session *session, memories_error **error)
 {
@@ -240,10 +228,9 @@ static int refuse_gone(struct session *session, json_object *loss, memories_erro
     const char *node = json_get_string(loss, "node");
     const char *path = json_string_at(json_get_array(loss, "paths"), 0);
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s", node, session->id, json_get_string(loss, "reason"));
-    if (is_unproven_restore(session->record))
-        return refuse_gone_in_restore(session, error);
-
     ERROR_MARK(error, needs_heal);
+    if (record_has_unproven_restore(session->record))
+        return refuse_gone_in_restore(session, error);
     if (session->topology->ops.topology.release) {
         error_deployment_hint(error, "replace the lost node with: memories heal %s", session->id);
         return MEMORIES_CONFLICT;
@@ -314,7 +301,7 @@ int replacement_approve(struct session *session, const struct plan *plan, const 
     if (except->nodes && !except->are_not_lost && plan->unit_count && !session->command.certificates_ended)
         return error_set(error, MEMORIES_CONFLICT, "some nodes of %s no longer exist", session->id);
     /* `delete` is meant to take all data. */
-    bool has_data = record_may_have_data(session->record) || is_filled(session->record);
+    bool has_data = record_may_have_data(session->record) || record_has_unproven_restore(session->record);
     if (!has_data || record_has_goal(session->record, "deleted"))
         return 0;
     AUTO_JSON json_object *losses = replacement_losses(session, record_spec(session->record), plan, error);

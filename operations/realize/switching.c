@@ -71,7 +71,7 @@ void switch_on_others(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *ignored = NULL;
     AUTO_JSON json_object *left_off = given_up(session);
-    if (*error && (*error)->needs_heal) {
+    if (*error && (*error)->needs_heal && !record_has_unproven_restore(session->record)) {
         if (!power_switch_others(session, false, &ignored))
             session_advise_on_lost(session, error);
     } else if (left_off && session_can_go_on(session, *error) && !pending_get(session->record, PENDING_RESTORING)) {

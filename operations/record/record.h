@@ -35,6 +35,10 @@ bool record_has_goal(json_object *record, const char *goal);
 bool record_has_worked(json_object *record);
 /* Whether any new node may lack data: the deployment has worked, or a migration has handed its clients over. */
 bool record_may_have_data(json_object *record);
+/* Whether the nodes of a new deployment have received a backup's data, which have not worked yet. */
+bool record_has_unproven_restore(json_object *record);
+/* Whether the data of the pending restore have worked, and the restore can no longer be rolled back. */
+bool record_has_proven_restore(json_object *record);
 /* Whether it has worked with the recorded configuration, whatever has become of it since: that is then a release. */
 bool record_is_release(json_object *record);
 /* Otherwise an update has to finish what an earlier command has begun. */

@@ -153,7 +153,7 @@ static int32_t set_services(struct swarm *swarm)
 
 static bool is_lost(const struct swarm_node *node)
 {
-    return text_equals(node->state, "absent") || text_equals(node->state, "broken");
+    return text_equals(node->state, "lost") || text_equals(node->state, "broken");
 }
 
 static int32_t refuse_lost(struct swarm *swarm, const char *problem)
@@ -162,7 +162,6 @@ static int32_t refuse_lost(struct swarm *swarm, const char *problem)
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL, hint, "%s", problem);
 }
 
-/* A wait does not bring lost managers back. */
 static int32_t check_quorum(struct swarm *swarm)
 {
     struct managers managers = swarm_count_managers(swarm);
@@ -176,23 +175,33 @@ static int32_t check_quorum(struct swarm *swarm)
                                            lost, managers.count));
 }
 
+/* No wait brings lost nodes back. */
+static int32_t check_lost_nodes(struct swarm *swarm)
+{
+    AUTO_JSON json_object *places = volumes_find_own(swarm);
+    int32_t code = places ? check_quorum(swarm) : plugin_no_memory(swarm->call);
+    if (code)
+        return code;
+
+    json_each_member(places, volume, nodes) {
+        array_each(swarm->nodes, swarm->count, node)
+            if (is_lost(node) && json_get(nodes, node->name))
+                return refuse_lost(swarm,
+                                   swarm_format(swarm, "%s, which stores volume %s, is lost", node->name, volume));
+    }
+    return MEMORIES_OK;
+}
+
 /* Only nodes with volumes are needed. That of memories-db is not: other tasks have copies of its notes. */
 static int32_t await_holders(struct swarm *swarm)
 {
     AUTO_JSON json_object *places = volumes_find_own(swarm);
     if (!places)
         return plugin_no_memory(swarm->call);
-
     bool is_needed = server_is_planned(swarm->spec) && !copies_are_told(swarm);
     json_each_member(places, volume, nodes) {
-        array_each(swarm->nodes, swarm->count, node) {
-            if (!json_get(nodes, node->name))
-                continue;
-            if (is_lost(node))
-                return refuse_lost(swarm,
-                                   swarm_format(swarm, "%s, which stores volume %s, is lost", node->name, volume));
-            is_needed |= !node->swarm_state;
-        }
+        array_each(swarm->nodes, swarm->count, node)
+            is_needed |= !node->swarm_state && json_get(nodes, node->name);
     }
     return is_needed ? form_await_engines(swarm) : MEMORIES_OK;
 }
@@ -240,7 +249,7 @@ typedef int32_t converge_step(struct swarm *swarm);
 static converge_step *const *choose_steps(json_object *request)
 {
     static converge_step *const before_backup[] = {
-        swarm_ask, check_quorum, await_holders, need_manager, form_read_lists, stop_for_backup, NULL,
+        check_lost_nodes, swarm_ask, await_holders, need_manager, form_read_lists, stop_for_backup, NULL,
     };
     static converge_step *const after_backup[] = {
         swarm_ask, need_manager, form_read_lists, start_stopped, backup_sweep, NULL,
@@ -274,7 +283,7 @@ int32_t swarmed_converge(struct memories_call *call, const char *request)
     if (!code && json_get_bool(swarm.request, "check", false))
         return swarm_check_update(&swarm);
     if (!code && json_get_bool(swarm.request, "way_back", false))
-        return volumes_tell_way_back(&swarm);
+        return FIRST_FAILURE(check_lost_nodes(&swarm), volumes_tell_way_back(&swarm));
     for (converge_step *const *step = choose_steps(swarm.request); !code && !swarm.waiting && *step; step++)
         code = (*step)(&swarm);
     return code ? code : answer(&swarm);

@@ -20,6 +20,10 @@ if [ -e "$FAR.closed" ]; then
     cat "$FAR.denied" >&2 2>/dev/null || echo "ssh: connection refused" >&2
     exit 255
 fi
+if [ -e "$FAR.last_phase" ]; then
+    phase=$(sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.restoring.phase' FROM deployments")
+    if [ "$phase" = "$(cat "$FAR.last_phase")" ]; then kill -KILL $PPID; exit; fi
+fi
 case $1 in
 *tar*--create*) # the data are being read
     if [ -e "$FAR.kills" ]; then rm "$FAR.kills"; kill -KILL $PPID; exit; fi
@@ -33,6 +37,8 @@ printf '#!/bin/sh\n[ "$1 $2" = "-n --" ] && shift 2 && exec "$@"\n' >"$test_dir/
 # the start of its unit does not tell.
 cat >"$test_dir/bin/systemctl" <<'END'
 #!/bin/sh
+[ "$*" != "start memories-bootstrap.service" ] || rm -f "$FAR.booting"
+[ ! -e "$FAR.booting" ] || exit 5
 case $* in
 "restart memories-bootstrap.service")
     [ ! -e "$FAR.stuck" ] || exit 1
@@ -207,13 +213,37 @@ expect 0 "$cloud_program" resume far
 log stopped "started with $(cat "$FAR/colour")"
 cloud_gone far
 
-echo "a new one out of the file alone; without a key nothing is created"
+echo "a new one out of the file alone"
 echo nothing >"$FAR/colour"
 expect 0 "$cloud_program" deploy --from "$backup"
 equal "$(cat "$FAR/colour")" green
 contains "$(cat "$TOLD")" "BatchMode=yes"
 left
 cloud_gone far
+
+echo "a machine that is lost at the end of such a restore gets a successor, which is awaited"
+lose_in_phase() {
+    echo "$1" >"$FAR.last_phase"
+    expect 137 "$cloud_program" deploy --from "$backup"
+    rm "$FAR.last_phase"
+    cloud_lose node1
+    touch "$FAR.booting"
+}
+for phase in put check end; do
+    lose_in_phase $phase
+    expect 0 "$cloud_program" resume far
+    equal "$(cat "$FAR/colour")" green
+    left
+    cloud_gone far
+done
+
+lose_in_phase end
+expect 0 "$cloud_program" heal far --node node1 --new-disk --allow-data-loss
+[ ! -e "$FAR.booting" ] || fail "heal has not waited for the new machine"
+left
+cloud_gone far
+
+echo "without a key nothing is created"
 cloud_config closed 'login_key: false'
 cloud_forget
 expect 1 "$cloud_program" deploy --from "$backup" "$test_dir/closed.yaml" --name closed

@@ -160,21 +160,26 @@ expect 0 memories delete shop-next
 
 echo "the way back saves the writes if a lost node has no volume, and does not wait for a lost node that has one"
 migrate_to_three() {
-    expect 0 memories migrate shop swarm.yaml --set swarm.worker_nodes=2
+    expect 0 memories migrate shop swarm.yaml --set swarm.manager_nodes=3
     curl -sSf --noproxy '*' -m 20 -d "$1" "$url/"
-    holder=$(memories services shop --json | jq -r '.[] | select(.name == "web") | .tasks[0].node')
+    holder=$(memories services shop --json | jq -r '.[] | select(.name == "workload") | .tasks[0].node')
+    contains "$holder" manager-
     rm -f "$MEMORIES_STATE_DIR"/undone/*.backup
 }
 migrate_to_three saved-upload
-spare=worker-1
-[ "$holder" != $spare ] || spare=worker-2
+spare=manager-3
+[ "$holder" != $spare ] || spare=manager-2
 lose_node shop $spare
+expect 0 memories backup shop degraded.backup
 expect 0 memories migrate shop --undo --allow-data-loss --timeout 3m
 finds -a saved-upload "$MEMORIES_STATE_DIR"/undone/*.backup
 expect 0 memories delete shop-next
 
 migrate_to_three lost-upload
 lose_node shop "$holder"
+expect 1 memories backup shop none.backup
+contains "$err" "$holder, which stores volume"
+echo "$err" | lacks "was stopped"
 expect 0 memories migrate shop --undo --allow-data-loss --timeout 3m
 contains "$err" "$holder, which stores volume"
 get /uploads | finds first

@@ -38,7 +38,7 @@ node_directory() { echo "$MEMORIES_STATE_DIR/local/$(memories show "$1" --json |
 # lose_node NAME NODE: the node's programs end, and its disk is deleted
 lose_node() {
     lost_directory=$(node_directory "$@")
-    if supervisor=$(pgrep -f "^[^ ]*memories-node .*$lost_directory"); then
+    if supervisor=$(pgrep --oldest -f "^[^ ]*memories-node .*$lost_directory"); then
         kill "$supervisor"
         wait_until 60 test ! -e "/proc/$supervisor"
     fi
