@@ -206,18 +206,23 @@ static json_object *make_command(struct session *session, json_object *node, con
     return failed ? NULL : STEAL(words);
 }
 
+/* The host keys of machines that were just created can't be known yet. In the later phases, which send no data, such a
+ * machine may have replaced a lost one. */
+static enum exec_trust choose_trust(json_object *record)
+{
+    bool is_late = record_has_unproven_restore(record) || record_has_proven_restore(record);
+    return is_late || pending_is_restoring(record, "wanted") ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
+}
+
 static int take_step_there(struct session *session, json_object *node, const struct step *step, memories_error **error)
 {
     AUTO_JSON json_object *words = make_command(session, node, step);
     AUTO_FREE const char **arguments = words ? child_arguments(words) : NULL;
     if (!arguments)
         return error_no_memory(error);
-
-    /* The host keys of machines that were just created can't be known yet. */
-    bool may_be_new = pending_is_restoring(session->record, "wanted") || session->command.has_successors;
     const struct node_command command = { .node = json_get_string(node, "name"),
                                           .words = arguments,
-                                          .trust = may_be_new ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE,
+                                          .trust = choose_trust(session->record),
                                           .doing = describe(step->name),
                                           .file = step->file,
                                           .output = step->output,

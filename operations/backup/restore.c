@@ -101,8 +101,7 @@ static bool may_undo(const struct session *session, int failed)
                   pending_is_restoring(session->record, "fill") || pending_is_restoring(session->record, "check");
     bool goes_on = failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY || failed == MEMORIES_NO_MEMORY ||
                    (failed == MEMORIES_TIMEOUT && session->options.timeout_ms);
-    return is_put && !goes_on && !restore_lacks_files(session) &&
-           !json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
+    return is_put && !goes_on && !restore_lacks_files(session) && !record_has_first_restore(session->record);
 }
 
 memories_error *restore_blame(const struct session *session, bool was_tried, memories_error *problem)

@@ -19,6 +19,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/archive/archive.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/node_data.h"
@@ -309,12 +310,17 @@ static int begin(struct session *session, memories_error **error)
     return is_here(session) ? take_phases(session, error) : take_back_beside_lost(session, error);
 }
 
-/* A machine that replaces a lost one during a restore is still booting. */
+/* A machine that has replaced a lost one during the restore may still be booting. */
 static int await_successors(struct session *session, memories_error **error)
 {
-    json_object *record = session->record;
-    bool has_data = record_has_unproven_restore(record) || record_has_proven_restore(record);
-    return has_data && session->command.has_successors ? node_data_await(session, error) : 0;
+    if (!record_has_unproven_restore(session->record) && !record_has_proven_restore(session->record))
+        return 0;
+
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    json_each(resources, resource)
+        if (resource_node(resource) && resource_generation(resource) > 1)
+            return node_data_await(session, error);
+    return resources ? 0 : MEMORIES_FAILED;
 }
 
 static int fill(struct session *session, memories_error **error)
@@ -327,7 +333,7 @@ static int fill(struct session *session, memories_error **error)
 /* On this machine nothing watches whether a program ends over its files later, so the former ones stay at hand. */
 static int end(struct session *session, memories_error **error)
 {
-    bool is_new = json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
+    bool is_new = record_has_first_restore(session->record);
     bool sets_aside = is_here(session) && !is_new && restore_has_files(session->topology);
     int failed = sets_aside ? node_data_step(session, "set_aside", error) : 0;
     return failed ? failed : node_data_insist(session, "forget", NULL, error);

@@ -71,9 +71,15 @@ static int add_flag(json_object *request, const char *name, bool is_set)
     return is_set ? json_set_bool(request, name, true) : 0;
 }
 
+/* A restore stops the programs only before its last phase. */
+static bool stops_for_backup(json_object *record)
+{
+    return !pending_get(record, PENDING_RESTORING) || pending_is_restoring(record, "check");
+}
+
 static int add_goal(json_object *request, struct session *session, const struct goal *goal)
 {
-    bool is_for_backup = goal->releases_data && !pending_get(session->record, PENDING_RESTORING);
+    bool is_for_backup = goal->releases_data && stops_for_backup(session->record);
     json_object *restart = goal->releases_data ? NULL : restart_of_topology(session);
 
     return FIRST_FAILURE(
@@ -235,7 +241,7 @@ int session_quiesce(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *answer = NULL;
     int failed = converge(session, &(struct goal){ .releases_data = true }, &answer, error);
-    if (!failed && !pending_get(session->record, PENDING_RESTORING))
+    if (!failed && stops_for_backup(session->record))
         json_replace(&session->command.stopped, json_ref(json_get_object(answer, "stopped")));
     return failed;
 }

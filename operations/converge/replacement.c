@@ -214,11 +214,11 @@ static char *list_nodes(struct session *session, json_object *losses)
     return buffer_take(&text);
 }
 
-/* `heal` is refused until the restored data have worked. A migration gives its own advice. */
+/* `heal` is refused until the restored data have worked. A rollback and a migration give their own advice. */
 static int refuse_gone_in_restore(const struct session *session, memories_error **error)
 {
     error_cause(error, "the restore has already delivered its data, so a replacement would be empty");
-    if (!migration_is_unfinished(session->record))
+    if (record_has_first_restore(session->record) && !migration_is_unfinished(session->record))
         error_deployment_hint(error, "run `memories delete %s`, and deploy the backup again", session->id);
     return MEMORIES_CONFLICT;
 }

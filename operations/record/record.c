@@ -73,7 +73,7 @@ bool record_may_have_data(json_object *record)
     return record_has_worked(record) || (migration_has_handed_over(record) && !pending_is_restoring(record, "wanted"));
 }
 
-static bool is_first_restore(json_object *record)
+bool record_has_first_restore(json_object *record)
 {
     return json_get_string(pending_get(record, PENDING_RESTORING), "file");
 }
@@ -81,13 +81,13 @@ static bool is_first_restore(json_object *record)
 bool record_has_unproven_restore(json_object *record)
 {
     bool is_delivered = pending_is_restoring(record, "put") || pending_is_restoring(record, "check");
-    return is_delivered && is_first_restore(record) && !record_has_worked(record);
+    return is_delivered && !record_has_worked(record);
 }
 
 bool record_has_proven_restore(json_object *record)
 {
     if (pending_is_restoring(record, "check"))
-        return is_first_restore(record) && record_has_worked(record);
+        return record_has_first_restore(record) && record_has_worked(record);
     return pending_is_restoring(record, "end");
 }
 

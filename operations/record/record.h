@@ -35,7 +35,9 @@ bool record_has_goal(json_object *record, const char *goal);
 bool record_has_worked(json_object *record);
 /* Whether any new node may lack data: the deployment has worked, or a migration has handed its clients over. */
 bool record_may_have_data(json_object *record);
-/* Whether the nodes of a new deployment have received a backup's data, which have not worked yet. */
+/* Whether the pending restore fills a new deployment, which has no previous data to roll back to. */
+bool record_has_first_restore(json_object *record);
+/* Whether a deployment that has never worked has received the data of the pending restore. */
 bool record_has_unproven_restore(json_object *record);
 /* Whether the data of the pending restore have worked, and the restore can no longer be rolled back. */
 bool record_has_proven_restore(json_object *record);

@@ -237,6 +237,13 @@ for phase in put check end; do
     cloud_gone far
 done
 
+lose_in_phase check
+echo check >"$FAR.last_phase"
+expect 137 "$cloud_program" resume far
+rm "$FAR.last_phase"
+expect 0 "$cloud_program" resume far
+cloud_gone far
+
 lose_in_phase end
 expect 0 "$cloud_program" heal far --node node1 --new-disk --allow-data-loss
 [ ! -e "$FAR.booting" ] || fail "heal has not waited for the new machine"

@@ -58,7 +58,21 @@ for phase in put check; do
     is_refused_without node1
 done
 
-echo "neither are the members of a cluster"
+echo "a restore into a deployment that has never worked is rolled back"
+has_started() { [ "$(ask_store "SELECT count(*) FROM resources WHERE node = 'node1' AND state = 'ready'")" = 1 ]; }
+is_recorded() { memories show notes >/dev/null 2>&1; }
+kill_until is_recorded deploy notes.yaml
+kill_until has_started resume notes
+kill_until "has_phase notes restoring put" restore notes notes.backup
+kill_until "has_phase notes restoring check" resume notes
+if has_worked; then fail "the deployment has been healthy"; fi
+lose_node notes node1
+expect 1 memories resume notes
+contains "$err" "has disappeared"
+expect 0 memories restore notes notes.backup
+has_the_note
+
+echo "the lost members of a cluster are not replaced either"
 back_up consensus "server: {}"
 deploy_until "has_phase notes restoring check"
 is_refused_without node1 node2 node3

@@ -117,6 +117,15 @@ contains "$err" "has lost 1 of 1 managers"
 get /uploads | finds first
 expect 0 memories delete shop-next
 
+echo "the way back does not wait for such a node while the restore is pending"
+killed_at 8 migrate shop swarm.yaml
+equal "$code" 137
+kill_until "has_phase shop restoring check" resume shop
+lose_node shop manager-1
+expect 0 memories migrate shop --undo --allow-data-loss --timeout 1m
+get /uploads | finds first
+expect 0 memories delete shop-next
+
 echo "a failing release is rolled back also with kept files"
 expect 1 memories migrate shop swarm.yaml --set 'workload.release=["false"]'
 contains "$err" "the migration was rolled back"
