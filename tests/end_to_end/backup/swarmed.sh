@@ -234,6 +234,7 @@ has_started_again || fail "resume has replaced the task"
 memories backup one "$test_dir/killed" >"$test_dir/out" 2>&1 &
 wait_until 60 is_reading
 kill -KILL $!
+wait $! || :
 expect 0 memories restore one "$backup"
 well
 equal "$(tree "$data")" "$before"
