@@ -106,6 +106,17 @@ def warn_of_shorter_keep(repository: Repository) -> None:
                 say(f"the archive at {repository.address}: {notice}")
 
 
+def install_service(program: str, settings: Settings) -> None:
+    """Either file restarts the service, which misses a program that arrives while it starts. So the program goes first,
+    except to a service that has no settings yet."""
+    files = [("archiver.py", program), ("settings.json", json.dumps(settings))]
+    if not (HOME / "settings.json").exists():
+        files.reverse()
+
+    for name, content in files:
+        put_durably(HOME / name, content)
+
+
 def supply(repository: Repository, request: Settings) -> None:
     """Settings that can't work don't replace those that do. A node with files of its own is a writer of its own."""
     former = read_document(HOME / "settings.json")
@@ -125,8 +136,7 @@ def supply(repository: Repository, request: Settings) -> None:
     HOME.mkdir(exist_ok=True)
     queue_release(HOME / "releases", request)
     (HOME / "had-data").unlink(missing_ok=True)
-    put_durably(HOME / "settings.json", json.dumps(settings))
-    put_durably(HOME / "archiver.py", request["program"])
+    install_service(request["program"], settings)
     subprocess.call(["sync", HOME, HOME.parent])  # for the new directories, and the removal
 
     problem = await_settings(is_new, takes_over)

@@ -38,6 +38,8 @@ comes_back 1 --at "$first"
 comes_back 2
 
 expect 0 memories update shop
+# A service that restarted for its settings would load the previous program, and keep it.
+expect 0 memories exec shop --service memories-archive -- sh -c 'cd "$MEMORIES_ARCHIVE" && test ! archiver.py -nt settings.json'
 write 3
 third=$(now)
 write 4
