@@ -210,8 +210,8 @@ static json_object *make_command(struct session *session, json_object *node, con
  * machine may have replaced a lost one. */
 static enum exec_trust choose_trust(json_object *record)
 {
-    bool is_late = record_has_unproven_restore(record) || record_has_proven_restore(record);
-    return is_late || pending_is_restoring(record, "wanted") ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
+    bool may_be_new = record_has_irreversible_restore(record) || pending_is_restoring(record, "wanted");
+    return may_be_new ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
 }
 
 static int take_step_there(struct session *session, json_object *node, const struct step *step, memories_error **error)

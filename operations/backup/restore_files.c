@@ -313,7 +313,7 @@ static int begin(struct session *session, memories_error **error)
 /* A machine that has replaced a lost one during the restore may still be booting. */
 static int await_successors(struct session *session, memories_error **error)
 {
-    if (!record_has_unproven_restore(session->record) && !record_has_proven_restore(session->record))
+    if (!record_has_irreversible_restore(session->record))
         return 0;
 
     AUTO_JSON json_object *resources = session_recorded(session, error);

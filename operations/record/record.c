@@ -91,6 +91,11 @@ bool record_has_proven_restore(json_object *record)
     return pending_is_restoring(record, "end");
 }
 
+bool record_has_irreversible_restore(json_object *record)
+{
+    return record_has_unproven_restore(record) || record_has_proven_restore(record);
+}
+
 bool record_is_release(json_object *record)
 {
     const char *status = record_status(record);

@@ -41,6 +41,8 @@ bool record_has_first_restore(json_object *record);
 bool record_has_unproven_restore(json_object *record);
 /* Whether the data of the pending restore have worked, and the restore can no longer be rolled back. */
 bool record_has_proven_restore(json_object *record);
+/* Whether either applies: the nodes have the data of the pending restore, and no previous data to roll back to. */
+bool record_has_irreversible_restore(json_object *record);
 /* Whether it has worked with the recorded configuration, whatever has become of it since: that is then a release. */
 bool record_is_release(json_object *record);
 /* Otherwise an update has to finish what an earlier command has begun. */
