@@ -105,7 +105,8 @@ static void account_for_path(const struct accounts *accounts, const struct item 
     bool is_for_developers = rules_match(project, item->file, "{not_for_production}");
     if (is_incidental && is_for_developers && !is_for_data)
         return;
-    if (is_incidental && (is_for_developers || !is_for_data) && rules_hold(project, "$declares_volumes"))
+    bool is_outranked = is_for_developers || !is_for_data || accounts->follows_recipe;
+    if (is_incidental && is_outranked && rules_hold(project, "$declares_volumes"))
         return; /* the authors have chosen others as volumes */
 
     /* A kept directory is filled from the image only once, so no update would change the code. */
@@ -146,8 +147,8 @@ static bool has_other_option(const struct accounts *accounts, const char *comman
 static void account_for_command(const struct accounts *accounts, const struct item *item)
 {
     struct project *project = accounts->project;
-    bool is_taken =
-        text_equals(item->file, project->declared->compose.file) && rules_hold(project, "$image_takes_compose");
+    bool is_taken = item->source == SOURCE_RECIPE && text_equals(item->file, project->declared->compose.file) &&
+                    accounts->follows_recipe;
     const char *described = project_format(project, "%s %s", syntax_last_name(item->file), item->name);
     const char *schedule = text_or_null(item->remark);
     bool is_server = !schedule && rules_match(project, described, "{server_command}") &&
@@ -156,7 +157,7 @@ static void account_for_command(const struct accounts *accounts, const struct it
     bool is_timer = item->kind == ITEM_TIMER || rules_match(project, item->name, "{cron_line}");
     bool has_tables = rules_match(project, item->name, "{schema_command}") &&
                       rules_match(project, accounts->runs, "migrat|db:prepare");
-    if (is_taken || has_tables || rules_match(project, item->name, "^/usr/sbin/"))
+    if ((is_taken && !is_timer) || has_tables || rules_match(project, item->name, "^/usr/sbin/"))
         return;
 
     bool is_covered = (is_server && !rules_hold(project, "$guesses_command")) ||
@@ -181,7 +182,7 @@ static void account_for_server(const struct accounts *accounts, const struct ite
     name = project_format(project, "%.*s", (int)strcspn(name, ":@"), name);
 
     /* Other Compose files are alternatives to the one that is taken, and one database excludes another. */
-    if (rules_hold(project, "$image_takes_compose") ||
+    if (accounts->follows_recipe ||
         ((accounts->has_database || rules_hold(project, "$is_embedded")) &&
          rules_match(project, name, "{database_image}")) ||
         (json_get(project->workload, "cache") && rules_match(project, name, "redis|valkey")))
@@ -225,6 +226,7 @@ static struct accounts open_accounts(struct project *project)
         .in_force = project_new_object(project),
         .prefixes = project_new_object(project),
         .unset_mail = project_new_object(project),
+        .follows_recipe = rules_hold(project, "$image_takes_compose"),
         .has_database = rules_hold(project, "$database $database_service"),
     };
 
@@ -240,8 +242,7 @@ static struct accounts open_accounts(struct project *project)
     project_state(project, "runs_timers", rules_match(project, accounts.runs, "{timer_program}") ? "yes" : NULL);
 
     json_object *texts = project_new_array(project);
-    json_each(rules_hold(project, "$image_takes_compose") ? rules_find_all(project, "{all_compose_files}") : NULL,
-              match)
+    json_each(accounts.follows_recipe ? rules_find_all(project, "{all_compose_files}") : NULL, match)
         project->no_memory |= json_add_string(texts, project_read_source(project, json_get_string(match, "file"))) != 0;
     accounts.composes = syntax_join(project, texts, "\n", SIZE_MAX);
 
@@ -255,8 +256,28 @@ static struct accounts open_accounts(struct project *project)
     return accounts;
 }
 
+/* The recipe that init follows is complete, so what only another one declares is for another way to deploy. */
+static bool is_of_alternative(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    bool is_of_recipe = item->source == SOURCE_RECIPE || item->source == SOURCE_EXAMPLE;
+    if (!accounts->follows_recipe || !is_of_recipe || text_equals(item->file, project->declared->compose.file) ||
+        !rules_match(project, item->file, "{alternative_recipe}"))
+        return false;
+
+    if (item->kind == ITEM_MOUNT)
+        return rules_hold(project, "$declares_volumes");
+    if (item->kind == ITEM_SETTING)
+        return !variables_is_own_key(project, item->name);
+    return item->kind == ITEM_COMMAND && !rules_match(project, item->name, "{cron_line}|{setup_command}") &&
+           !text_or_null(item->remark);
+}
+
 static void account_for_item(const struct accounts *accounts, const struct item *item)
 {
+    if (is_of_alternative(accounts, item))
+        return;
+
     if (item->kind == ITEM_SETTING)
         account_for_setting(accounts, item);
     else if (item->kind == ITEM_COMMAND || item->kind == ITEM_TIMER)

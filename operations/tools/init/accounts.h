@@ -15,6 +15,7 @@ struct accounts {
     json_object *unset_mail; /* {name: true} */
     const char *runs;        /* the text of all commands and scripts that the workload starts */
     const char *composes;    /* the text of all Compose files */
+    bool follows_recipe;     /* the workload is that of a Compose file or of a manual's `docker run` */
     bool has_database;
 };
 

@@ -53,6 +53,16 @@ static bool is_set_for_store(const struct accounts *accounts, const char *name)
     return false;
 }
 
+/* A manual or chart may write JWT_SECRET for SHOP_JWT_SECRET. */
+static bool is_set_with_prefix(const struct accounts *accounts, const char *name)
+{
+    json_each_member(json_get(accounts->project->names, name) ? NULL : accounts->environment, key, value) {
+        if (text_equals(text_after(key + strcspn(key, "_"), "_"), name))
+            return true;
+    }
+    return false;
+}
+
 /* This function and the following ones return whether the setting is of their class. */
 static bool account_for_secret(const struct accounts *accounts, const struct setting *setting)
 {
@@ -85,6 +95,8 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
 
     if (!json_get(project->names, item->name) && is_set_for_store(accounts, item->name))
         return true;
+    if (item->source != SOURCE_IN_FORCE && is_set_with_prefix(accounts, setting->name))
+        return true;
 
     bool is_foreign = variables_is_foreign_key(project, setting->name);
     bool is_own = !is_foreign && rules_match(project, setting->name, "{own_secret}");
@@ -101,6 +113,10 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
 
     if (!rules_match(project, setting->name, "{secret_ending}") && rules_match(project, item->value, "^[a-z_]+s$"))
         return true; /* a name, as in PASSWORD_TABLE=resets */
+
+    /* In a file of settings, `key` is more often that of a table. */
+    if (!is_variable && !is_own && !rules_match(project, key, "{certain_secret}"))
+        return true;
 
     if (has_default || (is_own && has_value && !is_variable))
         report(accounts, setting, TOPIC_WRITTEN_KEY, NULL);
@@ -141,6 +157,12 @@ static bool account_for_place(const struct accounts *accounts, const struct sett
     bool is_for_data = is_database_file || rules_match(project, setting->name, "{data_name}");
     bool is_declared = item->source == SOURCE_RECIPE || text_equals(item->file, accounts->dockerfile->file);
     if (!is_for_data && (!is_declared || !*sample))
+        return true;
+
+    /* The recipe's volumes are those for the authors' own defaults. */
+    bool has_default =
+        !setting->is_set && item->source != SOURCE_RECIPE && !rules_match(project, path, "{settings_name}");
+    if (has_default && accounts->follows_recipe && rules_hold(project, "$declares_volumes"))
         return true;
 
     if (path && rules_match(project, path, "{settings_name}") && !is_for_data) {
@@ -252,7 +274,9 @@ static bool account_for_access(const struct accounts *accounts, const struct set
 
     const char *value = text_or_null(setting->value);
     const char *line = project_format(project, "%s=%s", setting->name, value ?: item->value);
-    bool is_switch = rules_match(project, line, "{switch}");
+    bool is_number = strcmp(item->name, setting->name) && rules_match(project, line, "=[01]$") &&
+                     !rules_match(project, setting->name, "{open_by_default}|{opening_name}");
+    bool is_switch = rules_match(project, line, "{switch}") && !is_number;
     bool is_closed = variables_is_closed(project, setting->name, value ?: item->value);
 
     /* Without a value the default applies, which init does not know. */
@@ -286,7 +310,7 @@ static bool account_for_address(const struct accounts *accounts, const struct se
                      rules_match(project, setting->item.remark, "(with|to) your (own )?domain"));
 
     if (rules_match(project, setting->name, "{foreign_name}|{foreign_address}") ||
-        !(is_named || (is_example && rules_match(project, name, "(URL|URI|DOMAIN|ORIGINS?|HOST|HOSTNAME)$"))))
+        !(is_named || (is_example && rules_match(project, name, "(URLS?|URI|DOMAIN|ORIGINS?|HOST|HOSTNAME)$"))))
         return false;
 
     bool is_for_bundler = setting->item.source == SOURCE_MENTION && !strcmp(setting->name, "PUBLIC_URL") &&
@@ -358,7 +382,7 @@ void account_for_setting(const struct accounts *accounts, const struct item *ite
         return;
 
     /* A Compose file that is taken outranks other recipes, but not their blanks for the user to fill in. */
-    bool is_outranked = rules_hold(project, "$image_takes_compose") &&
+    bool is_outranked = accounts->follows_recipe &&
                         (strstr(item->file, "compose") || !rules_match(project, item->value, "{placeholder}"));
     if (item->source == SOURCE_RECIPE && !setting.value && !is_outranked)
         report(accounts, &setting, TOPIC_OPTION, NULL);

@@ -11,33 +11,16 @@ static const char *identity_of(struct project *project, const char *name, json_o
     return value && !missing ? value : project_format(project, "$%s", missing ?: name);
 }
 
-/* A value is final once it has specifiers. */
-static void settle(const struct carrier *carrier, const char *name, const char *value)
-{
-    project_set(carrier->project, "environment", name, value);
-    json_object_object_del(carrier->variables, name);
-}
-
-/* The node's own database or cache serves an application that takes only its URL. */
-static bool replace_by_node(const struct carrier *carrier, const char *image, json_object *references)
+/* The node's own database or cache serves an application that takes only its URL. name: that of web's variable. */
+static bool provide_by_node(const struct carrier *carrier, const char *image, const char *name, const char *url)
 {
     struct project *project = carrier->project;
-    const char *name = json_count(references) == 1 ? json_string_at(references, 0) : "";
-    const char *url = json_get_string(json_get(carrier->variables, name), "value");
-
-    /* Where Compose shows no way to a store, the code may. */
-    bool is_postgres = rules_match(project, image, "(^|/)postgres(:|$)");
-    const char *usual = is_postgres ? "DATABASE_URL" : "REDIS_URL";
-    if (!json_count(references) && json_get(project->names, usual)) {
-        name = usual;
-        url = "postgresql://";
-    }
 
     /* The node's URL has the longer scheme, which an application with a parser of its own may refuse. */
     bool takes_url = rules_match(project, url, "^postgresql://") ||
                      (rules_match(project, url, "^postgres://") && rules_hold(project, "{takes_any_scheme}"));
 
-    if (!strcmp(name, "DATABASE_URL") && is_postgres && takes_url) {
+    if (!strcmp(name, "DATABASE_URL") && rules_match(project, image, "(^|/)postgres(:|$)") && takes_url) {
         project_set(project, NULL, "database", "postgresql");
         if (strstr(url, "sslmode=disable"))
             project_set(project, "environment", "PGSSLMODE", "disable");
@@ -48,8 +31,34 @@ static bool replace_by_node(const struct carrier *carrier, const char *image, js
     }
 
     project_say(project, carrier->compose->file, "the node provides %s instead of the image %s", name, image);
-    json_object_object_del(carrier->variables, name);
+    json_object_object_del(carrier->web->variables, name);
     return true;
+}
+
+/* Whether the node's store would lack something: the script that prepares it, or a client other than web. */
+static bool needs_own_image(const struct carrier *carrier, const struct carried *store)
+{
+    array_each(carrier->services, carrier->count, client) {
+        if (client != carrier->web && carried_is_client(client) &&
+            json_count(carrier_find_references(carrier, client, store->name)))
+            return true;
+    }
+    return strstr(json_object_get_string(json_get(store->from, "volumes")) ?: "", "initdb");
+}
+
+static bool replace_by_node(const struct carrier *carrier, const struct carried *store, json_object *references)
+{
+    struct project *project = carrier->project;
+    const char *name = json_count(references) == 1 ? json_string_at(references, 0) : "";
+    const char *url = json_get_string(json_get(carrier->web->variables, name), "value");
+
+    /* Where Compose shows no way to a store, the code may. */
+    const char *usual = rules_match(project, store->image, "{postgres_image}") ? "DATABASE_URL" : "REDIS_URL";
+    if (!json_count(references) && json_get(project->names, usual)) {
+        name = usual;
+        url = "postgresql://";
+    }
+    return !needs_own_image(carrier, store) && provide_by_node(carrier, store->image, name, url);
 }
 
 /* Of a file of variables that all services share, those that begin as the image's name does. */
@@ -66,12 +75,13 @@ static bool is_for_image(struct project *project, const char *name, const char *
 }
 
 /* Returns the name of the secret that the application logs in with, or NULL. secrets: gets {identity: its name}. */
-static const char *carry_store_variables(const struct carrier *carrier, const char *label, json_object *from,
-                                         json_object *to, json_object *secrets)
+static const char *carry_store_variables(const struct carrier *carrier, const struct carried *store,
+                                         json_object *secrets)
 {
     struct project *project = carrier->project;
-    const char *image = json_get_string(to, "image");
-    json_object *variables = carrier_read_variables(carrier, from);
+    const char *image = store->image;
+    const char *label = store->label;
+    json_object *variables = store->variables;
     const char *login = NULL;
 
     /* The image refuses to start with both this variable and the password that it gets here. */
@@ -102,7 +112,7 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
                 login = secret;
             value = project_format(project, "secret:%s", secret);
         }
-        project->no_memory |= json_set_string(json_ensure_object(to, "environment"), name, value) != 0;
+        carrier_settle(carrier, store, name, value);
     }
     return login;
 }
@@ -121,9 +131,10 @@ static const char *replace_password(struct project *project, const char *text, c
 
 /* With the host's new name, and the secret in place of a URL's password. A password that the store's command has stays.
  */
-static const char *redirect(struct project *project, const char *value, const char *host, const char *secret,
-                            const char *command)
+static const char *redirect(struct project *project, const char *value, const struct carried *store, const char *secret)
 {
+    const char *host = store->name;
+    const char *command = json_object_get_string(json_get(store->to, "command")) ?: "";
     value = project_escape(project, value);
     const char *scheme_end = strstr(value, "://");
     const char *login = scheme_end ? scheme_end + strlen("://") : value;
@@ -132,7 +143,7 @@ static const char *redirect(struct project *project, const char *value, const ch
     if (!found)
         return value;
 
-    const char *rest = project_format(project, "%s%s", carrier_label(project, host), found + strlen(host));
+    const char *rest = project_format(project, "%s%s", store->label, found + strlen(host));
     if (!sign)
         return replace_password(project, project_format(project, "%.*s%s", (int)(found - value), value, rest), secret);
 
@@ -143,103 +154,97 @@ static const char *redirect(struct project *project, const char *value, const ch
     if (!secret)
         return project_format(project, "%.*s%s%s%s", user_end, value, own, *own || *login != ':' ? "@" : "", rest);
     if (text_begins_with(login, "root:"))
-        secret = project_format(project, "%s-root", carrier_label(project, host));
+        secret = project_format(project, "%s-root", store->label);
     return project_format(project, "%.*s:%%{secret:%s:url}@%s", user_end, value, secret, rest);
 }
 
-/* Equal examples do not make two passwords one. So the variable's name has to tie it to the store as well. */
-static bool is_for_store(struct project *project, const char *key, const char *name, json_object *store,
-                         json_object *references)
-{
-    if (json_get(json_get(store, "environment"), key) || strcasestr(key, name))
-        return true;
-    if (rules_match(project, json_get_string(store, "image"), "{database_image}") &&
-        rules_match(project, key, "{database_password}"))
-        return true;
-
-    /* DB_HOST leads to the store, so DB_PASSWORD is for it. */
-    json_each_string(references, reference) {
-        const char *end = strrchr(reference, '_');
-        if (end && !strncmp(key, reference, (size_t)(end - reference) + 1) && !variables_is_own_key(project, key) &&
-            !rules_match(project, key + (end - reference), "^_.*_"))
-            return true;
-    }
-    return false;
-}
-
-/* Gives the store's new secrets to the application's variables that had its passwords, or have none yet. */
-static void share_secrets(const struct carrier *carrier, const char *name, json_object *store, json_object *references,
+/* Gives the store's new secrets to the client's variables that had its passwords, or have none yet. Equal examples do
+ * not make two passwords one, so the variable's name has to tie it to the store as well. */
+static void share_secrets(const struct carrier *carrier, const struct carried *client, const struct carried *store,
                           json_object *secrets, const char *login)
 {
     struct project *project = carrier->project;
-    json_each_member(carrier->variables, key, variable) {
+    json_object *references = carrier_find_references(carrier, client, store->name);
+    json_each_member(client->variables, key, variable) {
         const char *secret = json_get_string(secrets, identity_of(project, key, variable));
-        bool is_open =
-            json_get(variable, "missing") && rules_match(project, key, "_PASS(WORD)?$") && !strstr(key, "ROOT");
-        if (!secret && is_open && is_for_store(project, key, name, store, references))
+        bool is_missing = json_get(variable, "missing");
+        bool is_tied =
+            json_get(json_get(store->to, "environment"), key) || carrier_is_for_server(project, key, store, references);
+        if (!secret && is_missing && is_tied && rules_match(project, key, "_PASS(WORD)?$") && !strstr(key, "ROOT"))
             secret = login;
-        if (!secret || !variables_sounds_secret(project, key))
-            continue;
-        if (json_get(variable, "missing") || is_for_store(project, key, name, store, references))
-            settle(carrier, key, project_format(project, "secret:%s", secret));
+
+        if (secret && variables_sounds_secret(project, key) && (is_missing || is_tied))
+            carrier_settle(carrier, client, key, project_format(project, "secret:%s", secret));
     }
 }
 
-static void carry_store(const struct carrier *carrier, const char *name, json_object *from, json_object *references)
+static void connect_client(const struct carrier *carrier, const struct carried *client, const struct carried *store,
+                           json_object *secrets, const char *login)
 {
-    struct project *project = carrier->project;
-    const char *file = carrier->compose->file;
-    const char *image = composition_image(project, carrier->compose, from);
-    const char *label = carrier_label(project, name);
-    json_object *to = project_keep(project, json_build(JSON_TEXT("image", image)));
+    share_secrets(carrier, client, store, secrets, login);
+    json_each_string(carrier_find_references(carrier, client, store->name), key) {
+        const char *value = json_get_string(json_get(client->variables, key), "value");
+        carrier_settle(carrier, client, key, redirect(carrier->project, value, store, login));
+    }
+}
+
+static void carry_store_command(const struct carrier *carrier, const struct carried *store)
+{
+    const char *command = carrier_text(carrier, json_get(store->from, "command"));
 
     /* Only the application reaches a store, so it can do without a password that its command would show. */
-    if (!strstr(carrier_text(carrier, json_get(from, "command")), "requirepass"))
-        carry_command(carrier, from, to);
-    else if (strstr(carrier_text(carrier, json_get(from, "command")), "appendonly"))
-        project_ask(project, file,
+    if (!strstr(command, "requirepass"))
+        carry_command(carrier, store);
+    else if (strstr(command, "appendonly"))
+        project_ask(carrier->project, carrier->compose->file,
                     "the command of %s is left out, because it contains a password; to keep its append-only file, "
                     "give the service the command `redis-server --appendonly yes`",
-                    name);
+                    store->name);
+}
 
-    json_object *secrets = project_new_object(project);
-    const char *secret = carry_store_variables(carrier, label, from, to, secrets);
-    share_secrets(carrier, name, to, references, secrets, secret);
+static void ask_for_connection(const struct carrier *carrier, const struct carried *store)
+{
+    struct project *project = carrier->project;
+    const char *setting =
+        project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", store->label);
 
-    int count = 0;
-    json_each(composition_mounts(project, carrier->compose, from), mount) {
-        if (carry_bound_files(carrier, mount, to))
-            continue;
-        json_object *volumes = json_ensure_array(to, "volumes");
-        const char *number = count++ ? project_format(project, "-%d", count) : "";
-        project->no_memory |= json_add_format(volumes, "%s%s:%s", label, number, json_get_string(mount, "target")) != 0;
-    }
-
-    const char *command = json_object_get_string(json_get(to, "command")) ?: "";
-    json_each_string(references, key) {
-        const char *value = json_get_string(json_get(carrier->variables, key), "value");
-        if (value)
-            settle(carrier, key, redirect(project, value, name, secret, command));
-    }
-
-    image_add_process(project, label, to);
-    project_say(project, file, "%s runs alongside the application, from the image %s", label, image);
-    if (rules_match(project, image, "{database_image}")) {
-        project_state(project, "database_service", label);
-        project_state(project, "database_secret", secret);
-    }
-    carrier_ask_for_rest(carrier, name, from);
-    if (json_count(references))
-        return;
-
-    if (rules_match(project, image, "{database_image}") && json_get(project->names, "DB_HOST"))
-        settle(carrier, "DB_HOST", label);
-    else if (!rules_hold(project,
-                         project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", label)))
-        project_ask(project, file,
+    if (rules_match(project, store->image, "{database_image}") && json_get(project->names, "DB_HOST"))
+        carrier_settle(carrier, carrier->web, "DB_HOST", store->label);
+    else if (!rules_hold(project, setting))
+        project_ask(project, carrier->compose->file,
                     "no environment variable refers to the service %s; make sure that the application connects "
                     "to that service at the host name %s",
-                    name, label);
+                    store->name, store->label);
+}
+
+static void carry_store(const struct carrier *carrier, const struct carried *store)
+{
+    struct project *project = carrier->project;
+    carry_store_command(carrier, store);
+
+    json_object *secrets = project_new_object(project);
+    const char *login = carry_store_variables(carrier, store, secrets);
+    carry_mounts(carrier, store);
+    carrier_ask_for_rest(carrier, store);
+
+    bool serves_web = json_count(carrier_find_references(carrier, carrier->web, store->name));
+    bool has_client = false;
+    array_each(carrier->services, carrier->count, client) {
+        if (!carried_is_client(client))
+            continue;
+        has_client |= json_count(carrier_find_references(carrier, client, store->name)) > 0;
+        connect_client(carrier, client, store, secrets, login);
+    }
+
+    image_add_process(project, store->label, store->to);
+    project_say(project, carrier->compose->file, "%s runs alongside the application, from the image %s", store->label,
+                store->image);
+    if (rules_match(project, store->image, "{database_image}") && (serves_web || !has_client)) {
+        project_state(project, "database_service", store->label);
+        project_state(project, "database_secret", login);
+    }
+    if (!has_client)
+        ask_for_connection(carrier, store);
 }
 
 /* Whether a variable belongs to those that lead to a store. */
@@ -259,7 +264,7 @@ static void ask_for_premises(const struct carrier *carrier, const char *store, c
                              json_object *references)
 {
     struct project *project = carrier->project;
-    json_each_member(carrier->variables, key, variable) {
+    json_each_member(carrier->web->variables, key, variable) {
         if (json_get(variable, "is_example") || !concerns_store(project, key, image, references))
             continue;
 
@@ -279,12 +284,32 @@ static void ask_for_premises(const struct carrier *carrier, const char *store, c
     }
 }
 
-void carrier_provide_store(const struct carrier *carrier, const char *name, json_object *service,
-                           json_object *references)
+void carrier_provide_store(const struct carrier *carrier, struct carried *store)
 {
-    const char *image = composition_image(carrier->project, carrier->compose, service);
-    bool is_replaced = replace_by_node(carrier, image, references);
-    ask_for_premises(carrier, is_replaced ? NULL : carrier_label(carrier->project, name), image, references);
-    if (!is_replaced)
-        carry_store(carrier, name, service, references);
+    json_object *references = carrier_find_references(carrier, carrier->web, store->name);
+    bool is_replaced = replace_by_node(carrier, store, references);
+    ask_for_premises(carrier, is_replaced ? NULL : store->label, store->image, references);
+
+    if (is_replaced)
+        store->role = ROLE_OMITTED;
+    else
+        carry_store(carrier, store);
+}
+
+void carrier_provide_outside_stores(const struct carrier *carrier)
+{
+    struct project *project = carrier->project;
+    const char *all = json_object_get_string(json_get(carrier->web->from, "environment"));
+    if (rules_match(project, all, "[=:\" ]sqlite3?\""))
+        return; /* the variables for a server are then not in use */
+
+    json_each_member(carrier->web->variables, name, variable) {
+        const char *value = json_get_string(variable, "value");
+        const char *line = project_format(project, "%s=%s", name, value);
+        if (json_get(variable, "is_example") || !rules_match(project, line, "{store_setting}|{store_host}"))
+            continue;
+
+        if (!provide_by_node(carrier, text_begins_with(value, "postgres") ? "postgres" : "redis", name, value))
+            topics_add(project, TOPIC_SERVER, carrier->compose->file, name, NULL);
+    }
 }

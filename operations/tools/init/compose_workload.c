@@ -1,8 +1,7 @@
-/* compose_workload.c - the volumes, variables and processes of a Compose file become those of the workload */
+/* compose_workload.c - gives each service of a Compose file its role in the workload, see carrier.h */
 #include <string.h>
 
 #include "operations/tools/init/carrier.h"
-#include "operations/tools/init/inventory.h"
 
 const char *carrier_text(const struct carrier *carrier, json_object *value)
 {
@@ -20,131 +19,7 @@ const char *carrier_label(struct project *project, const char *name)
     return project_format(project, "%.*s", (int)length, label);
 }
 
-/* ---- Variables ---- */
-
-json_object *carrier_read_variables(const struct carrier *carrier, json_object *service)
-{
-    struct project *project = carrier->project;
-    const struct composition *compose = carrier->compose;
-    json_object *variables = project_new_object(project);
-
-    json_each_member(json_get(service, "env_file") && compose->example ? compose->values : NULL, key, example)
-        project->no_memory |= json_set_new(variables, key,
-                                           json_build(JSON_REF("value", example), JSON_TEXT("file", compose->example),
-                                                      JSON_BOOL("is_example", true))) != 0;
-
-    json_object *written = composition_variables(project, service, "environment");
-    json_each_member(written, name, value) {
-        const char *text = json_object_get_string(value);
-        const char *missing = NULL;
-        const char *result = syntax_substitute(project, text, compose->values, &missing);
-        bool is_required = rules_match(project, text, "\\$\\{\\w+:?\\?");
-
-        /* By convention NAME_FILE is another way to give NAME. */
-        if (text_begins_with(result, "/run/secrets/") && rules_match(project, name, "._FILE$")) {
-            name = project_format(project, "%.*s", (int)(strlen(name) - strlen("_FILE")), name);
-            missing = result;
-            result = "";
-        }
-
-        project->no_memory |= json_set_new(variables, name,
-                                           json_build(JSON_TEXT("value", result), JSON_TEXT("file", compose->file),
-                                                      JSON_OPTIONAL_TEXT("missing", missing),
-                                                      JSON_BOOL("is_required", is_required))) != 0;
-    }
-    return variables;
-}
-
-static bool names_host(struct project *project, const char *name, const char *value, const char *host)
-{
-    if (!strcmp(value, host))
-        return rules_match(project, name, "HOST|SERVER|ADDR|URL|ENDPOINT|SEEDS");
-    return rules_match(project, host, "^[[:alnum:]_.-]+$") &&
-           rules_match(project, value, project_format(project, "(^|//|@|(host|server)=)%s(:[0-9]*)?([/;?, ]|$)", host));
-}
-
-/* The names of the application's variables that lead to a service. */
-static json_object *find_references(const struct carrier *carrier, const char *host)
-{
-    struct project *project = carrier->project;
-    json_object *names = project_new_array(project);
-    json_each_member(carrier->variables, name, variable)
-        project->no_memory |=
-            names_host(project, name, json_get_string(variable, "value"), host) && json_add_string(names, name);
-    return names;
-}
-
-/* The main service becomes `web`. Its name is often the project's, and so also occurs in values that are no address. */
-static bool names_own_host(struct project *project, const char *name, const char *value, const char *main)
-{
-    return rules_match(project, name, "(^|_)(HOST|ADDR|ADDRESS|URLS?|ENDPOINT)$") &&
-           names_host(project, name, value, main);
-}
-
-const char *carrier_find_host(const char *value, const char *host)
-{
-    for (const char *at = value; (at = strstr(at, host)); at++) {
-        const char *end = at + strlen(host);
-        bool is_whole = (at == value || strchr("/@=", at[-1])) && strchr(":/;?, ", *end);
-        if (is_whole && end[strcspn(end, "@/, ")] != '@')
-            return at;
-    }
-    return NULL;
-}
-
-static const char *replace_host(struct project *project, const char *value, const char *host, const char *replacement)
-{
-    const char *at = carrier_find_host(value, host);
-    return at ? project_format(project, "%.*s%s%s", (int)(at - value), value, replacement, at + strlen(host)) : value;
-}
-
-typedef bool host_test(struct project *project, const char *name, const char *value, const char *host);
-
-/* A service has only one name on the node, so that name replaces any other by which variables lead to the service. */
-static void rename_host(const struct carrier *carrier, const char *host, const char *new_name, host_test *names)
-{
-    struct project *project = carrier->project;
-    json_each_member(*host ? carrier->variables : NULL, name, variable) {
-        const char *value = json_get_string(variable, "value");
-        if (names(project, name, value, host))
-            project->no_memory |= json_set_string(variable, "value", replace_host(project, value, host, new_name)) != 0;
-    }
-}
-
-/* ---- Volumes and commands ---- */
-
-bool carry_bound_files(const struct carrier *carrier, json_object *mount, json_object *to)
-{
-    struct project *project = carrier->project;
-    const char *file = carrier->compose->file;
-    const char *source = json_get_string(mount, "source");
-    const char *target = json_get_string(mount, "target");
-    bool is_read_only = json_get_bool(mount, "is_read_only", false);
-    bool is_shipped = *source && *source != '/' && strcmp(source, "..") && declared_exists(project, source);
-
-    if (!strcmp(source, ".") || rules_match(project, target, "^/etc/(localtime|timezone)$"))
-        return true;
-    if (is_shipped && (is_read_only || project_has(project, source) || strstr(target, "initdb"))) {
-        project->no_memory |= json_add_format(json_ensure_array(to, "volumes"), "%%p/%s:%s",
-                                              project_escape(project, source), target) != 0;
-        project_state(project, "mounts_files", "yes");
-        if (project_has(project, source) && to == project->workload) {
-            topics_add(project, TOPIC_TAKEN, file, source, "mounted as it is");
-            inventory_add_mounted(project, source);
-        }
-        return true;
-    }
-    if (*source && (is_read_only || image_mounts_file(project, target))) {
-        topics_add(project, TOPIC_FILE, file, target, project_format(project, "from %s", source));
-        return true;
-    }
-
-    /* A kept directory starts with the image's files, not with those that Compose would mount. */
-    if (is_shipped && rules_match(project, source, "^{path}$") &&
-        rules_hold(project, project_format(project, "%s/**.@(y?(a)ml|json|toml|conf|ini)", source)))
-        topics_add(project, TOPIC_FILE, file, target, project_format(project, "the settings in %s", source));
-    return false;
-}
+/* ---- Commands and other keys ---- */
 
 static json_object *words_of(const struct carrier *carrier, json_object *command)
 {
@@ -158,9 +33,11 @@ static json_object *words_of(const struct carrier *carrier, json_object *command
     return words;
 }
 
-void carry_command(const struct carrier *carrier, json_object *from, json_object *to)
+void carry_command(const struct carrier *carrier, const struct carried *service)
 {
     struct project *project = carrier->project;
+    json_object *from = service->from;
+    json_object *to = service->to;
     json_object *command = json_get(from, "command");
     const char *text = carrier_text(carrier, command);
 
@@ -168,157 +45,73 @@ void carry_command(const struct carrier *carrier, json_object *from, json_object
     syntax_substitute(project, command ? json_object_get_string(command) : "", carrier->compose->values, &missing);
     if (missing)
         project_ask(project, carrier->compose->file,
-                    "a command in `services` uses %s, which has no value; complete the command", missing);
+                    "the command of the service %s uses %s, which has no value; complete the command", service->label,
+                    missing);
     if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw"))
         project_ask(project, carrier->compose->file,
-                    "a command in `services` contains a password; make the command read it from a "
-                    "variable");
+                    "the command of the service %s contains a password; make the command read it from a variable",
+                    service->label);
+
     if (json_get(from, "entrypoint"))
         project->no_memory |= json_set(to, "entrypoint", words_of(carrier, json_get(from, "entrypoint"))) != 0;
     if (json_get_string(from, "command") && rules_match(project, text, "^[[:alnum:] _./:=,-]+$") && !strchr(text, '\n'))
         project->no_memory |= json_set_string(to, "command", text) != 0;
     else if (*text)
         project->no_memory |= json_set(to, "command", words_of(carrier, command)) != 0;
+
+    const char *folder = carrier_text(carrier, json_get(from, "working_dir"));
+    if (rules_match(project, folder, "^/{path}$"))
+        project->no_memory |= json_set_string(to, "working_dir", folder) != 0;
+
+    /* Any other user only matches the owner of a directory on the authors' host. */
+    if (rules_match(project, carrier_text(carrier, json_get(from, "user")), "^(root|0)(:(root|0))?$"))
+        project->no_memory |= json_set_string(to, "image_user", "root") != 0;
 }
 
-void carrier_ask_for_rest(const struct carrier *carrier, const char *name, json_object *service)
+static void ask_for_keys(const struct carrier *carrier, const struct carried *service)
 {
-    static const char *const keys[] = { "extends", "configs", "privileged", "cap_add", "devices", NULL };
+    struct project *project = carrier->project;
+    json_each_member(service->from, key, value) {
+        /* After `cap_drop: [ALL]`, `cap_add` restores what a container has by default. */
+        bool restores = !strcmp(key, "cap_add") && json_get(service->from, "cap_drop");
+        bool is_bridged = !strcmp(key, "network_mode") && json_says(service->from, key, "bridge");
+        if (restores || is_bridged || rules_match(project, key, "{settled_key}") ||
+            !rules_match(project, key, "^\\w+$"))
+            continue;
+
+        project_ask(project, carrier->compose->file,
+                    "the key `%s` of %s is not imported; check whether the service works without it", key,
+                    service->name);
+    }
+}
+
+void carrier_ask_for_rest(const struct carrier *carrier, const struct carried *service)
+{
     struct project *project = carrier->project;
     const struct composition *compose = carrier->compose;
+    ask_for_keys(carrier, service);
 
-    for (const char *const *key = keys; *key; key++) {
-        if (json_get(service, *key))
-            project_ask(project, compose->file,
-                        "the key `%s` of %s is not imported; check whether the service works without it", *key, name);
-    }
-
-    const char *written = json_object_get_string(json_get(service, "environment")) ?: "";
-    if (json_get(service, "secrets") && !strstr(written, "_FILE"))
+    const char *written = json_object_get_string(json_get(service->from, "environment")) ?: "";
+    if (json_get(service->from, "secrets") && !strstr(written, "_FILE"))
         project_ask(project, compose->file,
                     "the key `secrets` of the service %s is not imported; pass each secret to the service in a "
                     "variable with the value \"secret:NAME\"",
-                    name);
+                    service->name);
 
-    const char *file = composition_env_file(project, compose, service);
-    if (file && (!compose->example || json_count(json_get(service, "env_file")) > 1))
+    const char *file = composition_env_file(project, compose, service->from);
+    bool is_of_web = text_equals(file, composition_env_file(project, compose, carrier->web->from));
+    bool is_read = compose->example && (is_of_web || !strcmp(syntax_last_name(file ?: ""), ".env"));
+    if (json_get(service->from, "env_file") && (!is_read || json_count(json_get(service->from, "env_file")) > 1))
         project_ask(project, compose->file,
                     "the key `env_file` of the service %s is not read; add the variables from %s to the "
                     "service's `environment`",
-                    name, file);
+                    service->name, file);
 }
 
-/* ---- Services of other images ---- */
-
-static bool depends_on(json_object *service, const char *name)
-{
-    json_object *others = json_get(service, "depends_on") ?: json_get(service, "links");
-    return json_get(others, name) || json_has_string(others, name);
-}
-
-static bool shares_files(const struct carrier *carrier, json_object *service)
-{
-    const struct composition *compose = carrier->compose;
-    json_object *own = composition_mounts(carrier->project, compose, json_get(compose->services, compose->main));
-    json_each(composition_mounts(carrier->project, compose, service), mount) {
-        if (json_find(own, "name", json_get_string(mount, "name")))
-            return true;
-    }
-    return json_get(service, "volumes_from");
-}
-
-static void carry_other(const struct carrier *carrier, const char *name, json_object *service)
+static void carry_arguments(const struct carrier *carrier)
 {
     struct project *project = carrier->project;
-    const struct composition *compose = carrier->compose;
-    const char *image = composition_image(project, compose, service);
-    rename_host(carrier, carrier_text(carrier, json_get(service, "container_name")), name, names_host);
-    rename_host(carrier, carrier_text(carrier, json_get(service, "hostname")), name, names_host);
-    json_object *references = find_references(carrier, name);
-    bool is_needed = json_count(references) || depends_on(json_get(compose->services, compose->main), name) ||
-                     rules_match(project, image, "{store_image}");
-
-    if (rules_match(project, image, "{proxy_image}") && shares_files(carrier, service))
-        project_ask(project, compose->file,
-                    "%s is left out, but it served files of the application; make sure that the application "
-                    "serves these files, or add %s to `services` under the name `web`",
-                    name, name);
-    else if (rules_match(project, image, "{proxy_image}"))
-        project_say(project, compose->file, "%s is left out; the node's gateway replaces it", name);
-    else if (rules_match(project, image, "{tool_image}") ||
-             (!is_needed && rules_match(project, name, "{development_name}")) ||
-             (!is_needed && rules_match(project, image, "{monitoring_image}")) ||
-             (json_get(service, "profiles") && !json_count(references)))
-        project_say(project, compose->file, "%s is left out, because it is a tool or an optional service", name);
-    else if (json_get(service, "build") || !*image)
-        project_ask(project, compose->file,
-                    "%s is not deployed, because it has its own build; build and push its image, and add it to "
-                    "`services`",
-                    name);
-    else if (!is_needed)
-        project_ask(project, compose->file,
-                    "%s is not deployed; if it is needed, add it to `services` with `image: %s`", name, image);
-    else
-        carrier_provide_store(carrier, name, service, references);
-
-    json_each_string(rules_match(project, image, "{proxy_image}") ? composition_ports(project, compose, service) : NULL,
-                     port) {
-        if (!rules_match(project, port, "^(80|443|8080|8443)$"))
-            topics_add(project, TOPIC_PORT, compose->file, port, project_format(project, "of the proxy %s", name));
-    }
-
-    if (rules_match(project, image, "{tool_image}")) {
-        json_each_string(references, key) {
-            project_ask(project, compose->file,
-                        "the variable %s pointed to %s, a development tool that is not deployed; set the variable to "
-                        "a real server",
-                        key, name);
-            json_object_object_del(carrier->variables, key);
-        }
-    }
-}
-
-/* ---- The application ---- */
-
-/* One that has ended before the others start. */
-static bool runs_once(const struct carrier *carrier, const char *name)
-{
-    json_each_member(carrier->compose->services, other, service) {
-        if (json_says(json_get(json_get(service, "depends_on"), name), "condition", "service_completed_successfully"))
-            return true;
-    }
-    return rules_match(carrier->project, name, "migrat|prestart|(^|[-_])(init|setup)$");
-}
-
-static void carry_own_variables(const struct carrier *carrier, const char *name, json_object *from, json_object *to)
-{
-    struct project *project = carrier->project;
-    json_object *shared =
-        composition_variables(project, json_get(carrier->compose->services, carrier->compose->main), "environment");
-    json_object *own = composition_variables(project, from, "environment");
-
-    json_each_member(own, key, value) {
-        const char *text = carrier_text(carrier, value);
-        if (json_equal(value, json_get(shared, key)) || !*text)
-            continue;
-        if (names_own_host(project, key, text, carrier->compose->main))
-            text = replace_host(project, text, carrier->compose->main, "web");
-
-        if (variables_sounds_secret(project, key) || strchr(text, '@'))
-            project_ask(project, carrier->compose->file,
-                        "the Compose service %s has its own value for the variable %s, which may be secret and is "
-                        "not imported; add the variable to that service",
-                        name, key);
-        else
-            project->no_memory |=
-                json_set_string(json_ensure_object(to, "environment"), key, project_escape(project, text)) != 0;
-    }
-}
-
-static void carry_arguments(const struct carrier *carrier, json_object *service)
-{
-    struct project *project = carrier->project;
-    json_object *arguments = composition_variables(project, json_get(service, "build"), "args");
+    json_object *arguments = composition_variables(project, json_get(carrier->web->from, "build"), "args");
 
     json_each_member(rules_hold(project, "$image_is_built") ? arguments : NULL, name, value) {
         const char *text = carrier_text(carrier, value);
@@ -337,63 +130,283 @@ static void carry_arguments(const struct carrier *carrier, json_object *service)
     }
 }
 
-static void carry_process(const struct carrier *carrier, const char *name, json_object *from)
+/* ---- Roles ---- */
+
+static bool depends_on(json_object *service, const char *name)
+{
+    json_object *others = json_get(service, "depends_on") ?: json_get(service, "links");
+    return json_get(others, name) || json_has_string(others, name);
+}
+
+/* One that has ended before the others start. */
+static bool runs_once(const struct carrier *carrier, const struct carried *service)
+{
+    array_each(carrier->services, carrier->count, other) {
+        json_object *dependency = json_get(json_get(other->from, "depends_on"), service->name);
+        if (json_says(dependency, "condition", "service_completed_successfully"))
+            return true;
+    }
+    return rules_match(carrier->project, service->name, "migrat|prestart|(^|[-_])(init|setup)$|create.?bucket");
+}
+
+/* Whether Compose starts it only on request. */
+static bool is_switched_off(const struct carrier *carrier, const struct carried *service)
+{
+    json_object *replicas = json_get(json_get(service->from, "deploy"), "replicas") ?: json_get(service->from, "scale");
+    return json_get(service->from, "profiles") || !strcmp(carrier_text(carrier, replicas), "0");
+}
+
+static bool shares_files(const struct carrier *carrier, const struct carried *service)
+{
+    json_object *own = composition_mounts(carrier->project, carrier->compose, carrier->web->from);
+    json_each(composition_mounts(carrier->project, carrier->compose, service->from), mount) {
+        if (json_find(own, "name", json_get_string(mount, "name")))
+            return true;
+    }
+    return json_get(service->from, "volumes_from");
+}
+
+static void omit_proxy(const struct carrier *carrier, const struct carried *proxy)
 {
     struct project *project = carrier->project;
     const char *file = carrier->compose->file;
-    bool is_main = !strcmp(name, carrier->compose->main);
-    json_object *to = project_new_object(project);
+    if (shares_files(carrier, proxy))
+        project_ask(project, file,
+                    "%s is left out, but it served files of the application; make sure that the application "
+                    "serves these files, or add %s to `services` under the name `web`",
+                    proxy->name, proxy->name);
+    else
+        project_say(project, file, "%s is left out; the node's gateway replaces it", proxy->name);
 
-    json_each(composition_mounts(project, carrier->compose, from), mount) {
-        if (!carry_bound_files(carrier, mount, is_main ? project->workload : to))
-            image_keep(project, file, json_get_string(mount, "target"));
+    json_each_string(composition_ports(project, carrier->compose, proxy->from), port) {
+        if (!rules_match(project, port, "^(80|443|8080|8443)$"))
+            topics_add(project, TOPIC_PORT, file, port, project_format(project, "of the proxy %s", proxy->name));
     }
-    carry_command(carrier, from, to);
-    carrier_ask_for_rest(carrier, name, from);
+}
 
-    if (!is_main && runs_once(carrier, name)) {
-        json_object *command = json_get(to, "command");
-        if (!command || json_get(to, "entrypoint") || json_get(project->workload, "release")) {
-            project_ask(project, file,
-                        "%s runs once before the other services, and is left out; add its command to "
-                        "`release`",
-                        name);
-            return;
+static void omit_tool(const struct carrier *carrier, const struct carried *tool)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    project_say(project, file, "%s is left out, because it is a tool or an optional service", tool->name);
+
+    json_each_string(carrier_find_references(carrier, carrier->web, tool->name), key) {
+        project_ask(project, file,
+                    "the variable %s pointed to %s, which is not deployed; if the application needs such a server, "
+                    "set the variable to a real one",
+                    key, tool->name);
+        json_object_object_del(carrier->web->variables, key);
+    }
+}
+
+static enum role choose_own_role(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    if (!is_switched_off(carrier, service))
+        return ROLE_PROCESS;
+
+    topics_add(project, TOPIC_COMMAND, carrier->compose->file, project_format(project, "the service %s", service->name),
+               NULL);
+    return ROLE_OMITTED;
+}
+
+static enum role choose_role(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    const char *image = service->image;
+    if (composition_is_own(project, carrier->compose, service->from))
+        return choose_own_role(carrier, service);
+
+    bool is_named = json_count(carrier_find_references(carrier, carrier->web, service->name));
+    bool is_store = rules_match(project, image, "{store_image}");
+    bool is_needed = is_named || is_store || depends_on(carrier->web->from, service->name);
+    bool is_aside =
+        rules_match(project, service->name, "{development_name}") || rules_match(project, image, "{monitoring_image}");
+
+    if (rules_match(project, image, "{proxy_image}"))
+        omit_proxy(carrier, service);
+    else if (is_switched_off(carrier, service) && !is_named)
+        omit_tool(carrier, service);
+    else if (runs_once(carrier, service) && !is_store)
+        project_ask(project, file,
+                    "%s prepares the other services once, and is left out; if that step is needed, run it yourself, "
+                    "or add it to `release`",
+                    service->name);
+    else if (rules_match(project, image, "{tool_image}") || (is_aside && !is_needed))
+        omit_tool(carrier, service);
+    else if (!*image || (json_get(service->from, "build") && !strchr(image, '/')))
+        project_ask(project, file,
+                    "%s is not deployed, because it has its own build; build and push its image, and add it to "
+                    "`services`",
+                    service->name);
+    else
+        return is_store ? ROLE_STORE : ROLE_COMPANION;
+    return ROLE_OMITTED;
+}
+
+static void read_services(struct carrier *carrier)
+{
+    struct project *project = carrier->project;
+    const struct composition *compose = carrier->compose;
+    json_each_member(compose->services, name, from) {
+        bool is_web = !strcmp(name, compose->main);
+        const char *label = carrier_label(project, name);
+        struct carried *service = &carrier->services[carrier->count++];
+        *service = (struct carried){
+            .role = is_web ? ROLE_WEB : ROLE_OMITTED,
+            .name = name,
+            .label = strcmp(label, "web") ? label : "other-web",
+            .image = composition_image(project, compose, from),
+            .from = from,
+            .to = project_new_object(project),
+            .variables = carrier_read_variables(carrier, from),
+        };
+        if (is_web) {
+            service->label = "web";
+            carrier->web = service;
         }
-        project->no_memory |= json_set(project->workload, "release", json_ref(command)) != 0;
-        project_say(project, file, "the command of %s is used as `release`, which runs before each new version starts",
-                    name);
+    }
+}
+
+static void assign_roles(struct carrier *carrier)
+{
+    array_each(carrier->services, carrier->count, service) {
+        const char *name = service->name;
+        carrier_rename_host(carrier, service, carrier_text(carrier, json_get(service->from, "container_name")), name);
+        carrier_rename_host(carrier, service, carrier_text(carrier, json_get(service->from, "hostname")), name);
+    }
+
+    array_each(carrier->services, carrier->count, service) {
+        if (service != carrier->web)
+            service->role = choose_role(carrier, service);
+        if (service->role == ROLE_COMPANION || service->role == ROLE_STORE)
+            carrier->project->no_memory |= json_set_string(service->to, "image", service->image) != 0;
+    }
+
+    /* A store's name changes together with its password. web comes last, because another service may have its name. */
+    array_each(carrier->services, carrier->count, service) {
+        if (service != carrier->web && carried_is_client(service))
+            carrier_rename_host(carrier, service, service->name, service->label);
+    }
+    carrier_rename_host(carrier, carrier->web, carrier->web->name, carrier->web->label);
+
+    array_each(carrier->services, carrier->count, service) {
+        if (service != carrier->web && carried_is_client(service))
+            carrier_drop_inherited(carrier, service);
+    }
+}
+
+/* ---- Services ---- */
+
+/* Whether the settings of a proxy forward requests to the service. */
+static bool is_behind_proxy(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    const char *labels = json_object_get_string(json_get(service->from, "labels"));
+    if (rules_match(project, labels, "traefik\\.http\\.routers|caddy[._]"))
+        return true;
+
+    const char *pattern = project_format(project, "[ /]%s:[0-9$]", service->name);
+    array_each(carrier->services, rules_match(project, service->name, "^{path}$") ? carrier->count : 0, proxy) {
+        bool is_proxy = rules_match(project, proxy->image, "{proxy_image}");
+        json_each(is_proxy ? composition_mounts(project, carrier->compose, proxy->from) : NULL, mount) {
+            const char *source = json_get_string(mount, "source");
+            if (rules_match(project, source, "^[[:alnum:]._]{path}$") &&
+                rules_hold(project, project_format(project, "%s %s/* ~ %s", source, source, pattern)))
+                return true;
+        }
+    }
+    return false;
+}
+
+static void ask_for_visitors(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    if (is_behind_proxy(carrier, service))
+        project_ask(project, carrier->compose->file,
+                    "the project's proxy forwards some requests to %s, but the node's gateway forwards only to the "
+                    "service `web`; if visitors need %s, rename `web`, and add that proxy to `services` as `web`",
+                    service->name, service->name);
+
+    json_object *ports = composition_ports(project, carrier->compose, service->from);
+    json_each_string(json_get(service->from, "ports") ? ports : NULL, port)
+        topics_add(project, TOPIC_PORT, carrier->compose->file,
+                   project_format(project, "%s of the service %s", port, service->label), NULL);
+}
+
+static void carry_release(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    json_object *command = json_get(service->to, "command");
+    bool needs_more = json_object_object_length(service->to) > 1;
+
+    if (!command || needs_more || json_get(project->workload, "release")) {
+        project_ask(project, file,
+                    "%s runs once before the other services, and is left out; if that step is needed, add its command "
+                    "to `release`",
+                    service->name);
         return;
     }
 
-    if (!is_main) {
-        carry_own_variables(carrier, name, from, to);
-        project_say(project, file, "%s is imported as a service that uses the same image as the application", name);
-    }
-    if (is_main && !json_first_entry(to))
+    project->no_memory |= json_set(project->workload, "release", json_ref(command)) != 0;
+    project_say(project, file, "the command of %s is used as `release`, which runs before each new version starts",
+                service->name);
+}
+
+static void carry_client(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    json_object *to = service->to;
+    carry_mounts(carrier, service);
+    carry_command(carrier, service);
+    carrier_ask_for_rest(carrier, service);
+    if (service->role == ROLE_PROCESS && runs_once(carrier, service)) {
+        carry_release(carrier, service);
         return;
-    if (!json_get(to, "command") && !json_get(to, "entrypoint"))
+    }
+
+    if (service->role != ROLE_WEB) {
+        carry_variables(carrier, service);
+        ask_for_visitors(carrier, service);
+    }
+
+    if (service->role == ROLE_COMPANION)
+        project_say(project, file, "%s runs alongside the application, from the image %s", service->label,
+                    service->image);
+    else if (service->role == ROLE_PROCESS)
+        project_say(project, file, "%s is imported as a service that uses the same image as the application",
+                    service->name);
+    else if (!json_first_entry(to))
+        return;
+
+    if (service->role != ROLE_COMPANION && !json_get(to, "command") && !json_get(to, "entrypoint"))
         project->no_memory |= json_set_string(to, "command", "CMD") != 0;
-    image_add_process(project, is_main ? "web" : carrier_label(project, name), to);
+    image_add_process(project, service->label, to);
 }
 
 void carry_compose(struct project *project, const struct declared *declared)
 {
-    const struct composition *compose = &declared->compose;
-    struct carrier carrier = { project, .compose = compose };
-    carrier.variables = carrier_read_variables(&carrier, json_get(compose->services, compose->main));
-    rename_host(&carrier, compose->main, "web", names_own_host);
-    carry_arguments(&carrier, json_get(compose->services, compose->main));
+    struct carrier carrier = { project, .compose = &declared->compose };
+    read_services(&carrier);
+    assign_roles(&carrier);
+    carry_arguments(&carrier);
 
-    json_each_member(compose->services, name, service) {
-        if (!composition_is_own(project, compose, service))
-            carry_other(&carrier, name, service);
-        else if (!json_get(service, "profiles"))
-            carry_process(&carrier, name, service);
-        else
-            topics_add(project, TOPIC_COMMAND, compose->file, project_format(project, "the service %s", name), NULL);
+    array_each(carrier.services, carrier.count, service) {
+        if (service->role == ROLE_STORE)
+            carrier_provide_store(&carrier, service);
+    }
+    carrier_provide_outside_stores(&carrier);
+    carrier_share_keys(&carrier);
+
+    carry_client(&carrier, carrier.web);
+    array_each(carrier.services, carrier.count, service) {
+        if (service != carrier.web && carried_is_client(service))
+            carry_client(&carrier, service);
     }
 
-    json_each_member(carrier.variables, key, variable)
-        variables_note_declared(project, key, variable);
+    json_each_member(carrier.web->variables, name, variable)
+        variables_note_declared(project, name, variable);
 }

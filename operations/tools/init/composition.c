@@ -5,7 +5,6 @@
 #include "operations/tools/compose/compose.h"
 #include "operations/tools/init/declared.h"
 
-#define SERVICES_MAX 64
 #define HEADING_BYTES 300
 
 static const char *substitute(struct project *project, const struct composition *compose, const char *text)
@@ -79,9 +78,9 @@ json_object *composition_mounts(struct project *project, const struct compositio
     json_object *mounts = project_new_array(project);
     json_each(json_get_array(service, "volumes"), entry) {
         const char *text = json_object_get_string(entry) ?: "";
-        const char *rest = text_after(text, "${PWD}/") ?: text_after(text, "$PWD/");
+        const char *rest = text_after(text, "${PWD}") ?: text_after(text, "$PWD");
         json_object *relative =
-            rest ? project_keep(project, json_object_new_string(project_format(project, "./%s", rest))) : entry;
+            rest ? project_keep(project, json_object_new_string(project_format(project, ".%s", rest))) : entry;
 
         struct compose_volume volume = mounts_read_volume(&import, substitute_entry(project, compose, relative), "");
         if (!compose_is_absolute(volume.target) || !strcmp(volume.type, "tmpfs"))
@@ -134,7 +133,10 @@ bool composition_is_own(struct project *project, const struct composition *compo
     const char *image = composition_image(project, compose, service);
     if (*image && !strcmp(image, composition_image(project, compose, main)))
         return true;
-    return compose->dockerfile && text_equals(find_dockerfile(project, compose, service), compose->dockerfile);
+
+    json_object *stage = json_get(json_get(service, "build"), "target");
+    return compose->dockerfile && text_equals(find_dockerfile(project, compose, service), compose->dockerfile) &&
+           json_equal(stage, json_get(json_get(main, "build"), "target"));
 }
 
 bool composition_has_application(struct project *project, const struct composition *compose)
@@ -152,7 +154,7 @@ static int rate_service(struct project *project, const struct composition *compo
     json_object *service = json_get(compose->services, name);
     const char *image = composition_image(project, compose, service);
     bool is_built_here = find_dockerfile(project, compose, service);
-    bool has_own_name = rules_match(project, image, "(^|/)({project_names})[^/]*(/|:|$)");
+    bool has_own_name = rules_match(project, image, "{own_image}");
 
     if (json_get(service, "profiles") || rules_match(project, image, "{store_image}|{proxy_image}|{tool_image}"))
         return 0;
@@ -167,18 +169,27 @@ static int rate_service(struct project *project, const struct composition *compo
     return rating;
 }
 
+static bool mounts_code(struct project *project, const struct composition *compose)
+{
+    json_each(composition_mounts(project, compose, json_get(compose->services, compose->main)), mount) {
+        const char *target = json_get_string(mount, "target");
+        bool is_for_data =
+            rules_match(project, target, "{data_name}") ||
+            (!compose->dockerfile && !rules_match(project, target, "{code_folder}|^/({project_names})$"));
+        if (rules_match(project, json_get_string(mount, "source"), "^(\\.|src|app)$") && !is_for_data &&
+            !json_get_bool(mount, "is_read_only", false))
+            return true;
+    }
+    return false;
+}
+
 static bool is_for_development(struct project *project, const struct composition *compose, const char *text)
 {
     json_object *service = json_get(compose->services, compose->main);
     const char *beginning = project_format(project, "%.*s", HEADING_BYTES, text);
-    if (rules_match(project, beginning, "{development_remark}"))
+    if (compose->mounts_code || rules_match(project, beginning, "{development_remark}"))
         return true;
 
-    json_each(composition_mounts(project, compose, service), mount) {
-        if (rules_match(project, json_get_string(mount, "source"), "^(\\.|src|app)$") &&
-            !json_get_bool(mount, "is_read_only", false))
-            return true;
-    }
     return rules_match(project, composition_text(project, compose, json_get(service, "command")), "{development}") ||
            rules_match(project, json_get_string(json_get(service, "build"), "target"), "{development_name}") ||
            rules_match(project, compose->dockerfile, "{development_name}");
@@ -190,7 +201,15 @@ const char *composition_env_file(struct project *project, const struct compositi
 {
     json_object *first = json_at(json_get(service, "env_file"), 0) ?: json_get(service, "env_file");
     const char *path = composition_text(project, compose, json_get(first, "path") ?: first);
-    return *path ? syntax_path(project, compose->folder, path) : NULL;
+    if (*path)
+        return syntax_path(project, compose->folder, path);
+
+    json_each(composition_mounts(project, compose, service), mount) {
+        const char *source = json_get_string(mount, "source");
+        if (!strcmp(syntax_last_name(source), ".env"))
+            return source;
+    }
+    return NULL;
 }
 
 /* The example for a file of variables, which itself is never read for its values; or NULL. */
@@ -257,14 +276,40 @@ static void name_database(struct project *project, struct composition *compose, 
     }
 }
 
-struct composition composition_read(struct project *project, const char *file, const char *text)
+/* An example may be for developers, whereas the file's own defaults are certain to suit the file. */
+static void prefer_defaults(struct project *project, struct composition *compose, const char *text)
+{
+    json_each_member(compose->values, name, example) {
+        const char *start = project_format(project, "${%s:-", name);
+        const char *at = strstr(text, start);
+        const char *value = at ? at + strlen(start) : "";
+        size_t length = strcspn(value, "$}\n");
+        if (length && value[length] == '}')
+            project->no_memory |= json_set_format(compose->values, name, "%.*s", (int)length, value) != 0;
+    }
+}
+
+/* The file composes addresses from a variable such as DOMAIN. */
+static void name_domain(struct project *project, struct composition *compose, const char *text)
+{
+    for (const char *at = text; project->domain && (at = strchr(at, '$'));) {
+        at += strspn(at, "${");
+        const char *name = project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS), at);
+        bool is_url = strstr(json_get_string_or(compose->values, name, ""), "://") ||
+                      text_begins_with(at + strlen(name), ":-http");
+        if (rules_match(project, name, "{domain_name}") && !is_url)
+            project->no_memory |= json_set_string(compose->values, name, project->domain) != 0;
+    }
+}
+
+static struct composition read_in(struct project *project, const char *folder, const char *file, const char *text)
 {
     json_object *root = config_parse_foreign(text, strlen(text), file, NULL);
     json_object *services = root ? json_get_object(project_keep(project, root), "services") : NULL;
-    if (!services || json_object_object_length(services) > SERVICES_MAX)
+    if (!services || json_object_object_length(services) > COMPOSITION_SERVICES_MAX)
         return (struct composition){ 0 };
 
-    struct composition compose = { .file = file, .folder = syntax_folder(project, file), .services = services };
+    struct composition compose = { .file = file, .folder = folder, .services = services };
     compose.values = project_new_object(project);
     read_example(project, &compose, syntax_path(project, compose.folder, ".env"));
 
@@ -281,20 +326,37 @@ struct composition composition_read(struct project *project, const char *file, c
     const char *env_file = composition_env_file(project, &compose, json_get(services, compose.main ?: ""));
     if (env_file)
         read_example(project, &compose, env_file);
+    prefer_defaults(project, &compose, text);
     name_database(project, &compose, text);
+    name_domain(project, &compose, text);
 
+    compose.mounts_code = compose.main && mounts_code(project, &compose);
     compose.is_for_development = compose.main && is_for_development(project, &compose, text);
     return compose;
 }
 
-/* A file that only adds to another one names neither an image nor a build for some of its services. */
-static bool is_complete(const struct composition *compose)
+struct composition composition_read(struct project *project, const char *file, const char *text)
+{
+    return read_in(project, syntax_folder(project, file), file, text);
+}
+
+struct composition composition_read_in_manual(struct project *project, const char *file, const char *text)
+{
+    return read_in(project, ".", file, text);
+}
+
+bool composition_is_complete(const struct composition *compose)
 {
     json_each_member(compose->services, name, service) {
         if (!json_get(service, "image") && !json_get(service, "build") && !json_get(service, "extends"))
             return false;
     }
     return true;
+}
+
+static bool is_for_production(const struct composition *compose)
+{
+    return compose->main && !compose->is_for_development;
 }
 
 struct composition composition_find(struct project *project, const char *only)
@@ -307,13 +369,16 @@ struct composition composition_find(struct project *project, const char *only)
         const char *file = json_get_string(match, "file");
         if (rules_match(project, file, "{development_name}|override"))
             continue;
+
         struct composition compose = composition_read(project, file, project_read_source(project, file));
-        if (!is_complete(&compose))
+        if (!composition_is_complete(&compose))
             continue;
-        if (compose.main && !compose.is_for_development)
+        if (is_for_production(&compose) && composition_has_application(project, &compose))
             return compose;
-        if (!first.file)
+        if (!first.file || (is_for_production(&compose) && !is_for_production(&first)))
             first = compose;
     }
-    return first;
+
+    struct composition documented = recipes_find(project);
+    return documented.file ? documented : first;
 }

@@ -148,7 +148,7 @@ static const char *find_development_sign(struct project *project, const struct d
             rules_match(project, json_object_get_string(value), "^(dev|development|local|test)$"))
             return project_format(project, "the Dockerfile sets %s to a value for development", name);
     }
-    if (declared->compose.is_for_development && !json_has_string(dockerfile->sources, ".") &&
+    if (declared->compose.mounts_code && !json_has_string(dockerfile->sources, ".") &&
         text_equals(declared->compose.dockerfile, dockerfile->file) &&
         !rules_match(project, syntax_join(project, dockerfile->sources, "\n", SIZE_MAX), "^(src|app)$"))
         return project_format(project, "the image does not contain the source code, because %s mounts the code instead",
@@ -298,11 +298,12 @@ static void state_compose(struct project *project, const struct declared *declar
 
     json_object *main = main_service(declared);
     const char *image = json_get(main, "build") ? NULL : composition_image(project, compose, main);
-    bool is_named = rules_match(project, image, "(^|/)({project_names})[^/]*(/|:|$)");
+    bool is_named = rules_match(project, image, "{own_image}");
 
     project_state(project, "compose_file", compose->file);
     project_state(project, "compose_images", syntax_join(project, images, "\n", SIZE_MAX));
     project_state(project, "compose_main", compose->is_for_development ? NULL : compose->main);
+    project_state(project, "recipe_line", compose->line ? project_format(project, "%d", compose->line) : NULL);
     project_state(project, "offered", image);
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);
 }
@@ -314,7 +315,10 @@ static void state_names(struct project *project)
     project->no_memory |= json_add_string(names, project->name) != 0;
     json_each(rules_find_all(project, "{named}"), match)
         project->no_memory |= json_add(names, json_ref(json_get(match, "name"))) != 0;
-    project_state(project, "project_names", syntax_join(project, names, "|", SIZE_MAX));
+
+    const char *pattern = syntax_join(project, names, "|", SIZE_MAX);
+    project_state(project, "project_names", pattern);
+    project_state(project, "own_image", project_format(project, "(^|/)(%s)[^/]*(/|:|$)", pattern));
 }
 
 void guess_declarations(struct project *project)

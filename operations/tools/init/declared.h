@@ -4,6 +4,8 @@
 
 #include "operations/tools/init/project.h"
 
+#define COMPOSITION_SERVICES_MAX 64
+
 /* A stage of a Dockerfile, with what it inherits from others. Texts may be empty, and are never NULL. */
 struct dockerfile {
     const char *file; /* NULL: there is none */
@@ -28,13 +30,15 @@ struct dockerfile {
 
 struct composition {
     const char *file; /* NULL: there is none */
+    int line;         /* where it begins in a manual; 0 for a file of its own */
     const char *folder;
     json_object *services;
-    json_object *values;     /* {name: value} of the examples for its .env and the application's env_file */
-    const char *example;     /* the last of these files, or NULL */
-    const char *main;        /* the name of the application's service, or NULL */
-    const char *dockerfile;  /* that this service builds, or NULL */
-    bool is_for_development; /* it runs the mounted sources, or a development server */
+    json_object *values;    /* {name: value} of the examples for its .env and the application's env_file */
+    const char *example;    /* the last of these files, or NULL */
+    const char *main;       /* the name of the application's service, or NULL */
+    const char *dockerfile; /* that this service builds, or NULL */
+    bool mounts_code;
+    bool is_for_development; /* it says so, or runs the mounted sources or a development server */
 };
 
 struct declared {
@@ -56,6 +60,10 @@ struct dockerfile dockerfile_read(struct project *project, const char *file, con
 struct composition composition_find(struct project *project, const char *only);
 /* Its `file` is NULL if the text is not a Compose file. */
 struct composition composition_read(struct project *project, const char *file, const char *text);
+/* The same for a part of a manual, whose paths are relative to the project. */
+struct composition composition_read_in_manual(struct project *project, const char *file, const char *text);
+/* A file that only adds to another one names neither an image nor a build for some of its services. */
+bool composition_is_complete(const struct composition *compose);
 /* Whether the main service is built here, or has the project's name. */
 bool composition_has_application(struct project *project, const struct composition *compose);
 /* A scalar, or the words of a list, with the values of variables. Never NULL. */
@@ -66,13 +74,24 @@ const char *composition_image(struct project *project, const struct composition 
 bool composition_is_own(struct project *project, const struct composition *compose, json_object *service);
 /* {name: value as it is written} of the mapping or list `group`, such as "environment". */
 json_object *composition_variables(struct project *project, json_object *holder, const char *group);
-/* The first `env_file` of a service, relative to the project; or NULL. */
+/* The first `env_file` of a service, or else the .env that it mounts, relative to the project; or NULL. */
 const char *composition_env_file(struct project *project, const struct composition *compose, json_object *service);
 /* [{"name": as written, "source", "target", "is_read_only"}]. The source is "" for a volume, else a path that is
  * absolute or relative to the project. */
 json_object *composition_mounts(struct project *project, const struct composition *compose, json_object *service);
 /* The TCP ports in the container, as texts. */
 json_object *composition_ports(struct project *project, const struct composition *compose, json_object *service);
+
+/* ---- recipes.c ---- */
+
+/* The manuals' best Compose file or `docker run` line for the application. Its `file` is NULL if there is none. */
+struct composition recipes_find(struct project *project);
+/* A service of Compose for the arguments of `docker run`. */
+json_object *recipes_read_run(struct project *project, const char *arguments);
+/* The line `services:` at the start of a text, with those that are indented below it; or NULL. */
+const char *recipes_find_compose(struct project *project, const char *text);
+/* As project_next_line, with the continuation lines. */
+const char *recipes_next_line(struct project *project, const char **text);
 
 /* ---- compose_workload.c: adds the volumes, variables, processes and stores of the Compose file ---- */
 

@@ -59,6 +59,11 @@ static void add_procfile(struct project *project, const struct declared *declare
         return;
     }
 
+    if (rules_match(project, json_get_string(json_get(declared->processes, "services"), "web"), "{development}")) {
+        project_say(project, "Procfile", "this file is not used, because it starts a development server");
+        return;
+    }
+
     bool has_command = rules_hold(project, "$image_command ~ [^ ]") || rules_hold(project, "!$base ~ {bare_image}");
     bool has_processes = json_get(project->workload, "services");
     json_each_member(json_get(declared->processes, "services"), name, command) {
@@ -130,8 +135,10 @@ static void note_documented(struct project *project, const struct declared *decl
 bool image_holds_code(struct project *project, const char *path)
 {
     const char *workdir = project->declared->dockerfile.workdir;
-    if (syntax_is_within(workdir, path) || json_has_string(project->declared->dockerfile.copies, path))
+    if (json_has_string(project->declared->dockerfile.copies, path))
         return true;
+    if (syntax_is_within(workdir, path))
+        return !rules_match(project, workdir, "{home_of_data}");
     if (!*workdir || !syntax_is_within(path, workdir) || !rules_match(project, path, "^{path}$"))
         return false;
 
@@ -148,9 +155,13 @@ bool image_has_file(struct project *project, const char *path)
            strstr(json_get_string_or(project->variables, "started", ""), project_format(project, ">%s", path));
 }
 
-/* The directories that the image's own variables name for data. */
+/* The directories that the image's own variables name for data, and a working directory that is made for data. */
 static void keep_named_data(struct project *project, const struct dockerfile *dockerfile)
 {
+    if (*dockerfile->workdir && !image_holds_code(project, dockerfile->workdir) &&
+        !rules_hold(project, "$declares_volumes"))
+        image_keep(project, dockerfile->file, dockerfile->workdir);
+
     json_each_member(dockerfile->environment, name, value) {
         const char *path = json_object_get_string(value);
         if (!rules_match(project, name, "{data_variable}") || !rules_match(project, path, "^/{path}$"))

@@ -2,7 +2,9 @@ operations_sources += \
 	%D%/accounts.c %D%/accounts.h \
 	%D%/accounts_settings.c \
 	%D%/carrier.h \
+	%D%/compose_mounts.c \
 	%D%/compose_stores.c \
+	%D%/compose_variables.c \
 	%D%/compose_workload.c \
 	%D%/composition.c \
 	%D%/conditions.c \
@@ -18,6 +20,7 @@ operations_sources += \
 	%D%/port.c \
 	%D%/procfile.c \
 	%D%/project.c %D%/project.h \
+	%D%/recipes.c \
 	%D%/rules.c \
 	%D%/settings.c \
 	%D%/shipping.c \

@@ -55,10 +55,17 @@ void inventory_add_mentions(struct project *project, const char *file, const cha
         size_t length = strspn(at, WORD_CHARACTERS);
         at += length;
         if (!isupper((unsigned char)*word) || strspn(word, UPPER_CASE DIGITS "_") < length || at[-1] == '_' ||
-            !memchr(word, '_', length) || (word > text && strchr("</", word[-1])))
+            (word > text && strchr("</=", word[-1])))
             continue;
+
+        const char *address = text_begins_with(at, "=http") ? at + 1 : NULL;
+        if (!address && !memchr(word, '_', length))
+            continue;
+
         const char *name = project_format(project, "%.*s", (int)length, word);
-        inventory_add(project, (struct item){ ITEM_SETTING, SOURCE_MENTION, file, .name = name, .remark = text });
+        address = address ? project_format(project, "%.*s", (int)strcspn(address, " `"), address) : NULL;
+        inventory_add(project, (struct item){ ITEM_SETTING, SOURCE_MENTION, file, .name = name, .value = address,
+                                              .remark = text });
     }
 }
 

@@ -51,6 +51,20 @@ static void set_port(struct project *project, const char *file, json_object *can
                     syntax_join(project, candidates, ", ", SIZE_MAX));
 }
 
+/* Those to which the project's proxy forwards requests, or else those that the service publishes. */
+static json_object *find_web_ports(struct project *project, json_object *service, json_object *published)
+{
+    static const char sign[] = "loadbalancer.server.port";
+    const char *label = strstr(json_object_get_string(json_get(service, "labels")) ?: "", sign);
+    const char *number = label ? label + strlen(sign) + strspn(label + strlen(sign), "=\": ") : "";
+    if (!strspn(number, DIGITS))
+        return for_http(project, published);
+
+    json_object *ports = project_new_array(project);
+    project->no_memory |= json_add_format(ports, "%.*s", (int)strspn(number, DIGITS), number) != 0;
+    return ports;
+}
+
 void guess_port(struct project *project, bool is_built)
 {
     const struct composition *compose = &project->declared->compose;
@@ -64,7 +78,7 @@ void guess_port(struct project *project, bool is_built)
     const char *check_file = *check ? compose->file : dockerfile->file;
     check = declared_follow(project, text_or_null(check) ?: dockerfile->health_check);
 
-    json_object *of_compose = for_http(project, published);
+    json_object *of_compose = narrow(project, find_web_ports(project, service, published), check);
     json_object *of_image = narrow(project, for_http(project, exposed), check);
     of_image =
         narrow(project, of_image, project_format(project, ":%s", syntax_join(project, documented, " :", SIZE_MAX)));

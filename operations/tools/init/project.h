@@ -203,6 +203,7 @@ const char *syntax_folder(struct project *project, const char *path);
 /* A path as it is; of a pattern, the directory before its first wildcard. */
 const char *syntax_fixed_part(struct project *project, const char *pattern);
 const char *syntax_last_name(const char *path);
+int syntax_line_number(const char *text, const char *at);
 /* Whether a path is the folder, or below it; and the same for any of a list. */
 bool syntax_is_within(const char *path, const char *folder);
 bool syntax_lies_in(const char *path, json_object *folders);

@@ -86,14 +86,6 @@ static const char *line_at(const struct source *source, const char *at)
     return project_format(source->project, "%.*s", (int)(end ? (size_t)(end - start) : length), start);
 }
 
-static int line_number(const struct source *source, const char *at)
-{
-    int line = 1;
-    for (const char *next = source->text; (next = memchr(next, '\n', (size_t)(at - next))); next++)
-        line++;
-    return line;
-}
-
 /* Whether the nearest line above with less indentation is one such as `if` or `case`. */
 static bool is_in_branch(const struct source *source, const char *at)
 {
@@ -212,9 +204,10 @@ static void note_variable(const struct source *source, const char *word, const c
     else
         variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
 
-    variables_note_line(project, source->file, name, line_number(source, word));
+    variables_note_line(project, source->file, name, syntax_line_number(source->text, word));
     if (is_fatal || is_required)
-        variables_note_demand(project, source->file, name, line_number(source, word), is_in_branch(source, word));
+        variables_note_demand(project, source->file, name, syntax_line_number(source->text, word),
+                              is_in_branch(source, word));
 
     const char *after =
         project_format(project, "%.*s", next - end < LINE_BYTES_MAX ? (int)(next - end) : LINE_BYTES_MAX, end);
@@ -257,9 +250,9 @@ static void note_directory(const struct source *source, const char *call)
     if (rules_hold(project, "$image") && !project->declared->dockerfile.file && *path != '/')
         return; /* its working directory is not known */
 
-    inventory_add(project,
-                  (struct item){ ITEM_DIRECTORY, SOURCE_IN_FORCE, source->file,
-                                 .name = syntax_path(project, folder, path), .line = line_number(source, call) });
+    inventory_add(project, (struct item){ ITEM_DIRECTORY, SOURCE_IN_FORCE, source->file,
+                                          .name = syntax_path(project, folder, path),
+                                          .line = syntax_line_number(source->text, call) });
 }
 
 static bool may_create_directory(const char *word)

@@ -129,6 +129,14 @@ const char *syntax_last_name(const char *path)
     return slash ? slash + 1 : path;
 }
 
+int syntax_line_number(const char *text, const char *at)
+{
+    int line = 1;
+    for (const char *next = text; (next = memchr(next, '\n', (size_t)(at - next))); next++)
+        line++;
+    return line;
+}
+
 bool syntax_is_within(const char *path, const char *folder)
 {
     const char *rest = text_after(path, folder);

@@ -344,13 +344,28 @@ static void decide_secret(const struct variable *variable)
     }
 }
 
+/* Whether its example is the address at which a browser reaches the site on the authors' own machine. */
+static bool leads_to_web(const struct variable *variable)
+{
+    struct project *project = variable->project;
+    return (variable->is_declared || variable->is_from_env_file) && rules_hold(project, "$web_port") &&
+           rules_match(project, variable->value, "^https?://(localhost|127\\.0\\.0\\.1):{web_port}(/[^,]*)?$") &&
+           !rules_match(project, variable->name, "HEALTH|UPSTREAM|BIND|LISTEN|ASPNETCORE");
+}
+
 /* Where visitors reach the application. */
 static bool is_own_address(const struct variable *variable)
 {
     struct project *project = variable->project;
-    if (!rules_match(project, variables_without_prefix(project, variable->name), "{address_name}") ||
-        variables_is_internal(project, variable->name))
+    if (variables_is_internal(project, variable->name))
         return false;
+    if (leads_to_web(variable))
+        return true;
+    if (!rules_match(project, variables_without_prefix(project, variable->name), "{address_name}"))
+        return false;
+    if (variable->is_declared && project->domain &&
+        strstr(variable->value, project_format(project, "//%s", project->domain)))
+        return true;
     if (variable->is_listed && rules_match(project, variable->name, "^(BASE|SITE)_URL$") &&
         rules_match(project, variable->value, "^[[:alnum:].-]+$"))
         return true; /* the authors' own domain */
@@ -452,7 +467,8 @@ static void decide_plain(const struct variable *variable)
         rules_match(project, line, "{needed_setting}") || variables_is_closed(project, variable->name, variable->value);
     bool is_taken = variable->is_declared || (variable->is_from_env_file && is_needed);
     bool has_password = rules_match(project, variable->value, "://[^/]*:[^/]*@");
-    bool is_example = has_password || rules_match(project, variable->value, "{placeholder}");
+    bool has_domain = project->domain && strstr(variable->value, project->domain);
+    bool is_example = has_password || (!has_domain && rules_match(project, variable->value, "{placeholder}"));
 
     if (variable->is_listed && !variable->is_in_image && rules_match(project, line, "{listening_setting}")) {
         project_set(project, "environment", variable->name, rules_hold(project, "$image") ? "0.0.0.0" : "%a");
@@ -462,7 +478,9 @@ static void decide_plain(const struct variable *variable)
         const char *remarked =
             project_format(project, "%s ~i ^[ -]*%s *[:=].*#.*{request}", variable->file, variable->name);
         project_set(project, "environment", variable->name, project_escape(project, variable->value));
-        if (rules_match(project, line, "{doubtful_setting}") || rules_hold(project, remarked))
+        if ((rules_match(project, line, "{doubtful_setting}") &&
+             !rules_match(project, line, "=https?://[^./]*(/|$)")) ||
+            rules_match(project, line, "//localhost") || rules_hold(project, remarked))
             ask(variable, TOPIC_TAKEN);
         return;
     }

@@ -1,0 +1,214 @@
+/* recipes.c - reads the Compose files and `docker run` lines in a project's manuals, and finds the best of them */
+#include <string.h>
+#include <strings.h>
+
+#include "common/base/array.h"
+#include "operations/tools/init/declared.h"
+
+#define LINE_BYTES_MAX 4000
+#define RECIPES_MAX 200
+
+/* ---- `docker run` ---- */
+
+/* The service's key for an option of `docker run`; NULL if the option does not matter. */
+static const char *find_key(const char *option)
+{
+    static const struct {
+        const char *option, *key;
+    } keys[] = {
+        { "-v", "volumes" },
+        { "--volume", "volumes" },
+        { "--mount", "volumes" },
+        { "-e", "environment" },
+        { "-p", "ports" },
+        { "--env", "environment" },
+        { "--publish", "ports" },
+        { "--env-file", "env_file" },
+        { "-u", "user" },
+        { "--user", "user" },
+        { "--workdir", "working_dir" },
+        { "-w", "working_dir" },
+        { "--device", "devices" },
+        { "--cap-add", "cap_add" },
+        { "--entrypoint", "entrypoint" },
+        { "--network", "network_mode" },
+        { "--net", "network_mode" },
+    };
+    array_each(keys, ARRAY_COUNT(keys), entry) {
+        if (!strcmp(option, entry->option))
+            return entry->key;
+    }
+    return NULL;
+}
+
+/* The value of one of the fields of --mount; "" if there is none. */
+static const char *find_field(struct project *project, const char *fields, const char *const *names)
+{
+    const char *all = project_format(project, ",%s", fields);
+    for (; *names; names++) {
+        const char *at = strstr(all, project_format(project, ",%s=", *names));
+        const char *value = at ? strchr(at, '=') + 1 : NULL;
+        if (value)
+            return project_format(project, "%.*s", (int)strcspn(value, ","), value);
+    }
+    return "";
+}
+
+static const char *as_volume(struct project *project, const char *text)
+{
+    const char *target = find_field(project, text, (const char *const[]){ "target", "destination", "dst", NULL });
+    const char *source = find_field(project, text, (const char *const[]){ "source", "src", NULL });
+    return *target ? project_format(project, "%s:%s", text_or_null(source) ?: "data", target) : text;
+}
+
+static void add_option(struct project *project, json_object *service, const char *key, const char *value)
+{
+    bool is_list = text_is_listed(key, (const char *const[]){ "volumes", "environment", "ports", NULL });
+    if (!strcmp(key, "volumes"))
+        value = as_volume(project, value);
+
+    /* Any other network only connects containers. */
+    if (!strcmp(key, "network_mode") && strcmp(value, "host"))
+        return;
+
+    if (is_list)
+        project->no_memory |= json_add_string(json_ensure_array(service, key), value) != 0;
+    else
+        project->no_memory |= json_set_string(service, key, value) != 0;
+}
+
+/* As Compose would write it: the working directory is ".", and any other output of a command is a missing variable. */
+static const char *without_subshells(struct project *project, const char *text)
+{
+    for (const char *at; (at = strstr(text, "$(")) && strchr(at, ')');) {
+        const char *replacement = strncasecmp(at, "$(pwd)", strlen("$(pwd)")) ? "${OUTPUT_OF_A_COMMAND}" : ".";
+        text = project_format(project, "%.*s%s%s", (int)(at - text), text, replacement, strchr(at, ')') + 1);
+    }
+    return text;
+}
+
+json_object *recipes_read_run(struct project *project, const char *arguments)
+{
+    json_object *words = syntax_words(project, without_subshells(project, arguments));
+    json_object *service = project_new_object(project);
+
+    for (size_t i = 0; i < json_count(words) && json_string_at(words, i); i++) {
+        const char *word = json_string_at(words, i);
+        if (rules_match(project, word, "^ ?[#|&;>]"))
+            break;
+
+        if (json_get(service, "image")) {
+            project->no_memory |= json_add_string(json_ensure_array(service, "command"), word) != 0;
+        } else if (rules_match(project, word, "^[[:alnum:]<$[][^ ]*$")) {
+            project->no_memory |= json_set_string(service, "image", word) != 0;
+        } else if (!strcmp(word, "--privileged")) {
+            add_option(project, service, "privileged", "true");
+        } else if (*word == '-' && !rules_match(project, word, "{docker_switch}")) {
+            const char *key = find_key(project_format(project, "%.*s", (int)strcspn(word, "="), word));
+            if (rules_match(project, word, "^-[dit]+p$"))
+                key = "ports";
+
+            const char *value = strchr(word, '=') ? strchr(word, '=') + 1 : json_string_at(words, ++i);
+            if (key && value)
+                add_option(project, service, key, value);
+        }
+    }
+    return service;
+}
+
+/* ---- Manuals ---- */
+
+const char *recipes_next_line(struct project *project, const char **text)
+{
+    const char *line = project_next_line(project, text);
+    while (**text && *line && line[strlen(line) - 1] == '\\' && strlen(line) < LINE_BYTES_MAX)
+        line = project_format(project, "%.*s %s", (int)strlen(line) - 1, line, project_next_line(project, text));
+    return project_format(project, "%.*s", LINE_BYTES_MAX, line);
+}
+
+const char *recipes_find_compose(struct project *project, const char *text)
+{
+    size_t indent = strspn(text, " ");
+    if (!text_begins_with(text + indent, "services:"))
+        return NULL;
+
+    const char *end = text;
+    do {
+        end += strcspn(end, "\n");
+        end += *end == '\n';
+    } while (*end && (strspn(end, " ") > indent || strchr("\n#", end[strspn(end, " ")])) && end[strspn(end, " ")]);
+    return project_format(project, "%.*s", (int)(end - text), text);
+}
+
+/* The recipe at the start of a text, after which it moves on. Its `file` is NULL if there is none. */
+static struct composition read_recipe(struct project *project, const char *file, const char **text)
+{
+    const char *block = recipes_find_compose(project, *text);
+    const char *line = recipes_next_line(project, text);
+    if (block)
+        return composition_read_in_manual(project, file, block);
+    if (!strstr(line, " run ") || !rules_match(project, line, "^[$%> ]*(sudo )?(docker|podman)( container)? run -"))
+        return (struct composition){ 0 };
+
+    json_object *service = recipes_read_run(project, strstr(line, " run ") + strlen(" run"));
+    json_object *root = project_new_object(project);
+    project->no_memory |= json_set(json_ensure_object(root, "services"), "app", json_ref(service)) != 0;
+    return composition_read_in_manual(project, file,
+                                      json_object_to_json_string_ext(root, JSON_C_TO_STRING_NOSLASHESCAPE));
+}
+
+/* 0 if it does not start the application's site, or only adds to another recipe. */
+static int rate(struct project *project, const struct composition *recipe)
+{
+    json_object *service = json_get(recipe->services, recipe->main ?: "");
+    const char *image = composition_image(project, recipe, service);
+    if (!service || recipe->is_for_development || !composition_is_complete(recipe))
+        return 0;
+    if (!recipe->dockerfile && !rules_match(project, image, "{own_image}"))
+        return 0;
+    if (!rules_match(project, image, "^[[:alnum:]][[:alnum:]_./@:-]*$") && *image)
+        return 0;
+
+    /* Another party's image has other paths than the project's own Dockerfile. */
+    if (rules_match(project, image, "{repackaged_image}") && rules_hold(project, "{dockerfiles}"))
+        return 0;
+
+    bool has_ports = json_count(composition_ports(project, recipe, service));
+    bool has_volumes = json_count(composition_mounts(project, recipe, service));
+    bool has_stores = json_object_object_length(recipe->services) > 1;
+    if (!has_ports)
+        return 0;
+
+    int rating = 1;
+    rating += has_volumes || has_stores ? 4 : 0;
+    rating += strchr(recipe->file, '/') ? 0 : 2;
+    return rating;
+}
+
+struct composition recipes_find(struct project *project)
+{
+    struct composition best = { 0 };
+    int best_rating = 0;
+    int count = 0;
+
+    json_each(rules_find_all(project, "{all_manuals}"), match) {
+        const char *file = json_get_string(match, "file");
+        if (rules_match(project, file, "{not_for_production}|{side_declaration}"))
+            continue;
+
+        const char *whole = project_read_up_to(project, file, FILE_BYTES_MAX);
+        for (const char *text = whole; *text && count < RECIPES_MAX;) {
+            const char *start = text;
+            struct composition recipe = read_recipe(project, file, &text);
+            int rating = recipe.file ? rate(project, &recipe) : 0;
+            count += recipe.file != NULL;
+            if (rating <= best_rating)
+                continue;
+
+            best = recipe;
+            best.line = syntax_line_number(whole, start);
+            best_rating = rating;
+        }
+    }
+    return best;
+}
