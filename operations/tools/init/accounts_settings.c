@@ -115,7 +115,8 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
         return true; /* a name, as in PASSWORD_TABLE=resets */
 
     /* In a file of settings, `key` is more often that of a table. */
-    if (!is_variable && !is_own && !rules_match(project, key, "{certain_secret}"))
+    if (!is_variable && !is_own &&
+        (!rules_match(project, key, "{certain_secret}") || rules_match(project, key, "{form_name}")))
         return true;
 
     if (has_default || (is_own && has_value && !is_variable))

@@ -140,7 +140,11 @@ static bool carry_files(const struct carrier *carrier, const struct carried *ser
         ship(carrier, service, mount);
         return true;
     }
-    if (mount->is_read_only || (*mount->source && image_mounts_file(project, mount->target))) {
+
+    /* A store's directory may have a name such as data.ms. */
+    bool is_file = service->role == ROLE_STORE ? rules_match(project, mount->target, "{settings_name}")
+                                               : image_mounts_file(project, mount->target);
+    if (mount->is_read_only || (*mount->source && is_file)) {
         ask_for_file(carrier, service, mount, "from");
         return true;
     }

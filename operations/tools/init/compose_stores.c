@@ -296,6 +296,16 @@ void carrier_provide_store(const struct carrier *carrier, struct carried *store)
         carry_store(carrier, store);
 }
 
+static bool leads_to_service(const struct carrier *carrier, const char *variable)
+{
+    array_each(carrier->services, carrier->count, service) {
+        if (service->role != ROLE_OMITTED &&
+            json_has_string(carrier_find_references(carrier, carrier->web, service->label), variable))
+            return true;
+    }
+    return false;
+}
+
 void carrier_provide_outside_stores(const struct carrier *carrier)
 {
     struct project *project = carrier->project;
@@ -306,7 +316,10 @@ void carrier_provide_outside_stores(const struct carrier *carrier)
     json_each_member(carrier->web->variables, name, variable) {
         const char *value = json_get_string(variable, "value");
         const char *line = project_format(project, "%s=%s", name, value);
-        if (json_get(variable, "is_example") || !rules_match(project, line, "{store_setting}|{store_host}"))
+        if (rules_match(project, line, "{database_type}") && !rules_hold(project, "$database $database_service"))
+            topics_add(project, TOPIC_SERVER, json_get_string(variable, "file"), name, NULL);
+        if (json_get(variable, "is_example") || !rules_match(project, line, "{store_setting}|{store_host}") ||
+            leads_to_service(carrier, name))
             continue;
 
         if (!provide_by_node(carrier, text_begins_with(value, "postgres") ? "postgres" : "redis", name, value))

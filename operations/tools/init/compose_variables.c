@@ -223,7 +223,8 @@ void carrier_share_keys(const struct carrier *carrier)
 
         const char *origin = find_source(project, key);
         project->no_memory |= json_set(keys, name, json_ref(key)) != 0;
-        project->no_memory |= origin && json_set_format(values, origin, "%%{secret:%s}", name);
+        project->no_memory |= origin && !strstr(json_get_string_or(values, origin, ""), "%{secret:") &&
+                              json_set_format(values, origin, "%%{secret:%s}", name);
         project_say(project, carrier->compose->file, "%s is a random secret that several services share", name);
     }
 

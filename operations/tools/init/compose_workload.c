@@ -47,7 +47,7 @@ void carry_command(const struct carrier *carrier, const struct carried *service)
         project_ask(project, carrier->compose->file,
                     "the command of the service %s uses %s, which has no value; complete the command", service->label,
                     missing);
-    if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw"))
+    if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw|--[a-z-]*(secret|token)(-key)?[ =]"))
         project_ask(project, carrier->compose->file,
                     "the command of the service %s contains a password; make the command read it from a variable",
                     service->label);
@@ -199,6 +199,38 @@ static void omit_tool(const struct carrier *carrier, const struct carried *tool)
     }
 }
 
+/* Whether the settings of a proxy forward requests to the service. */
+static bool is_behind_proxy(const struct carrier *carrier, const struct carried *service)
+{
+    struct project *project = carrier->project;
+    const char *labels = json_object_get_string(json_get(service->from, "labels"));
+    if (rules_match(project, labels, "traefik\\.http\\.routers|caddy[._]"))
+        return true;
+
+    const char *pattern = project_format(project, "[ /]%s:[0-9$]", service->name);
+    array_each(carrier->services, rules_match(project, service->name, "^{path}$") ? carrier->count : 0, proxy) {
+        bool is_proxy = rules_match(project, proxy->image, "{proxy_image}");
+        json_each(is_proxy ? composition_mounts(project, carrier->compose, proxy->from) : NULL, mount) {
+            const char *source = json_get_string(mount, "source");
+            if (rules_match(project, source, "^[[:alnum:]._]{path}$") &&
+                rules_hold(project, project_format(project, "%s %s/* ~ %s", source, source, pattern)))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* For a service that web does not use itself. */
+static bool belongs_to_application(const struct carrier *carrier, const struct carried *service)
+{
+    array_each(carrier->services, carrier->count, other) {
+        bool is_own = rules_match(carrier->project, other->image, "{own_image}");
+        if (is_own && (other == service || json_count(carrier_find_references(carrier, other, service->name))))
+            return true;
+    }
+    return is_behind_proxy(carrier, service) || shares_files(carrier, service);
+}
+
 static enum role choose_own_role(const struct carrier *carrier, const struct carried *service)
 {
     struct project *project = carrier->project;
@@ -219,7 +251,9 @@ static enum role choose_role(const struct carrier *carrier, const struct carried
         return choose_own_role(carrier, service);
 
     bool is_named = json_count(carrier_find_references(carrier, carrier->web, service->name));
-    bool is_store = rules_match(project, image, "{store_image}");
+    const char *volumes = json_object_get_string(json_get(service->from, "volumes"));
+    bool is_store =
+        rules_match(project, image, "{store_image}") || rules_match(project, volumes, "lib\\W+(postgresql|mysql)");
     bool is_needed = is_named || is_store || depends_on(carrier->web->from, service->name);
     bool is_aside =
         rules_match(project, service->name, "{development_name}") || rules_match(project, image, "{monitoring_image}");
@@ -235,11 +269,14 @@ static enum role choose_role(const struct carrier *carrier, const struct carried
                     service->name);
     else if (rules_match(project, image, "{tool_image}") || (is_aside && !is_needed))
         omit_tool(carrier, service);
-    else if (!*image || (json_get(service->from, "build") && !strchr(image, '/')))
+    else if (!*composition_published_image(project, carrier->compose, service->from))
         project_ask(project, file,
                     "%s is not deployed, because it has its own build; build and push its image, and add it to "
                     "`services`",
                     service->name);
+    else if (!is_needed && !belongs_to_application(carrier, service))
+        project_ask(project, file, "%s is not deployed; if it is needed, add it to `services` with `image: %s`",
+                    service->name, image);
     else
         return is_store ? ROLE_STORE : ROLE_COMPANION;
     return ROLE_OMITTED;
@@ -298,27 +335,6 @@ static void assign_roles(struct carrier *carrier)
 }
 
 /* ---- Services ---- */
-
-/* Whether the settings of a proxy forward requests to the service. */
-static bool is_behind_proxy(const struct carrier *carrier, const struct carried *service)
-{
-    struct project *project = carrier->project;
-    const char *labels = json_object_get_string(json_get(service->from, "labels"));
-    if (rules_match(project, labels, "traefik\\.http\\.routers|caddy[._]"))
-        return true;
-
-    const char *pattern = project_format(project, "[ /]%s:[0-9$]", service->name);
-    array_each(carrier->services, rules_match(project, service->name, "^{path}$") ? carrier->count : 0, proxy) {
-        bool is_proxy = rules_match(project, proxy->image, "{proxy_image}");
-        json_each(is_proxy ? composition_mounts(project, carrier->compose, proxy->from) : NULL, mount) {
-            const char *source = json_get_string(mount, "source");
-            if (rules_match(project, source, "^[[:alnum:]._]{path}$") &&
-                rules_hold(project, project_format(project, "%s %s/* ~ %s", source, source, pattern)))
-                return true;
-        }
-    }
-    return false;
-}
 
 static void ask_for_visitors(const struct carrier *carrier, const struct carried *service)
 {

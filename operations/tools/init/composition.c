@@ -28,6 +28,13 @@ const char *composition_image(struct project *project, const struct composition 
     return substitute(project, compose, json_get_string(service, "image"));
 }
 
+const char *composition_published_image(struct project *project, const struct composition *compose,
+                                        json_object *service)
+{
+    const char *image = composition_image(project, compose, service);
+    return json_get(service, "build") && !strchr(image, '/') ? "" : image;
+}
+
 json_object *composition_variables(struct project *project, json_object *holder, const char *group)
 {
     json_object *variables = project_new_object(project);
@@ -101,6 +108,11 @@ json_object *composition_ports(struct project *project, const struct composition
 {
     struct import import = begin_reading(project);
     json_object *ports = project_new_array(project);
+
+    /* A service in the network of another one has the ports that this one publishes. */
+    const char *owner = text_after(json_get_string_or(service, "network_mode", ""), "service:");
+    service = json_get(compose->services, owner ?: "") ?: service;
+
     json_each(json_get_array(service, "ports") ?: json_get_array(service, "expose"), entry) {
         struct compose_port port = ports_read(&import, substitute_entry(project, compose, entry), "");
         const char *target = port.target ?: "";
@@ -158,14 +170,16 @@ static int rate_service(struct project *project, const struct composition *compo
 
     if (json_get(service, "profiles") || rules_match(project, image, "{store_image}|{proxy_image}|{tool_image}"))
         return 0;
-    if (!is_built_here && (json_get(service, "build") || !*image))
+    if (!is_built_here && !*composition_published_image(project, compose, service))
         return 0;
 
     int rating = 1;
-    rating += rules_match(project, name, "^(({project_names})[-_])?(web|app|server|{project_names})$") ? 1 : 0;
-    rating += json_count(composition_ports(project, compose, service)) ? 2 : 0;
-    rating += rules_match(project, name, "{process_name}") ? 0 : 4;
-    rating += is_built_here || has_own_name ? 8 : 0;
+    rating +=
+        rules_match(project, name, "^(({project_names})[-_])?(web|app|server|front(end)?|ui|{project_names})$") ? 1 : 0;
+    rating += rules_match(project, image, "{exact_image}") ? 1 : 0;
+    rating += json_count(composition_ports(project, compose, service)) ? 3 : 0;
+    rating += rules_match(project, name, "{process_name}") ? 0 : 6;
+    rating += is_built_here || has_own_name ? 12 : 0;
     return rating;
 }
 
@@ -226,7 +240,9 @@ static const char *find_example(struct project *project, const char *file)
     if (!rules_match(project, file, "^({path}/)?\\.env(\\.production)?$"))
         return NULL;
     const char *prefix = project_format(project, "%.*s", (int)(syntax_last_name(file) - file), file);
-    json_object *found = rules_find_all(project, project_format(project, "%s{example_name} {example_name}", prefix));
+    const char *names = project_format(
+        project, "%s.env.prod?(uction).@(example|sample) %s{example_name} {example_name}", prefix, prefix);
+    json_object *found = rules_find_all(project, names);
     return json_get_string(json_at(found, 0), "file");
 }
 

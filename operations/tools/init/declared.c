@@ -258,7 +258,9 @@ static const char *list_other_stages(struct project *project, const struct decla
             continue;
         struct dockerfile other = dockerfile_read(project, built->file, stage);
         bool is_final = !json_has_string(whole.used, stage) && (*other.command || *other.entrypoint);
-        if (is_final || (json_count(other.ports) && !json_count(built->ports)))
+        bool is_better_named = *built->stage && rules_match(project, stage, "^prod(uction)?$") &&
+                               !rules_match(project, built->stage, "{production_stage}");
+        if (is_final || is_better_named || (json_count(other.ports) && !json_count(built->ports)))
             project->no_memory |= json_add_string(names, stage) != 0;
     }
     return json_count(names) ? syntax_join(project, names, ", ", SIZE_MAX) : NULL;
@@ -293,18 +295,28 @@ static void state_compose(struct project *project, const struct declared *declar
 {
     const struct composition *compose = &declared->compose;
     json_object *images = project_new_array(project);
-    json_each_member(compose->services, name, service)
+    bool has_build = false;
+    json_each_member(compose->services, name, service) {
         project->no_memory |= json_add_string(images, composition_image(project, compose, service)) != 0;
+        has_build |=
+            json_get(service, "build") || json_find(composition_mounts(project, compose, service), "source", ".");
+    }
 
     json_object *main = main_service(declared);
-    const char *image = json_get(main, "build") ? NULL : composition_image(project, compose, main);
+    const char *image = composition_published_image(project, compose, main);
+
+    /* Whatever its name: beside a service that runs the project's code, it would be a tool. */
+    bool is_at_top = compose->file && !strchr(compose->file, '/');
+    bool offers_site = is_at_top && !has_build && !compose->is_for_development && json_get(main, "ports");
     bool is_named = rules_match(project, image, "{own_image}");
 
     project_state(project, "compose_file", compose->file);
     project_state(project, "compose_images", syntax_join(project, images, "\n", SIZE_MAX));
     project_state(project, "compose_main", compose->is_for_development ? NULL : compose->main);
     project_state(project, "recipe_line", compose->line ? project_format(project, "%d", compose->line) : NULL);
+    project_state(project, "compose_example", compose->is_for_development ? NULL : compose->example);
     project_state(project, "offered", image);
+    project_state(project, "offers_site", offers_site ? "yes" : NULL);
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);
 }
 
@@ -318,6 +330,7 @@ static void state_names(struct project *project)
 
     const char *pattern = syntax_join(project, names, "|", SIZE_MAX);
     project_state(project, "project_names", pattern);
+    project_state(project, "exact_image", project_format(project, "(^|/)(%s)(:|@|$)", pattern));
     project_state(project, "own_image", project_format(project, "(^|/)(%s)[^/]*(/|:|$)", pattern));
 }
 

@@ -70,6 +70,9 @@ bool composition_has_application(struct project *project, const struct compositi
 const char *composition_text(struct project *project, const struct composition *compose, json_object *value);
 /* The image of a service; "" if it names none. */
 const char *composition_image(struct project *project, const struct composition *compose, json_object *service);
+/* The same if it can be pulled. The name for a build's result can't, unless it has an owner. */
+const char *composition_published_image(struct project *project, const struct composition *compose,
+                                        json_object *service);
 /* Whether a service runs the application's image. */
 bool composition_is_own(struct project *project, const struct composition *compose, json_object *service);
 /* {name: value as it is written} of the mapping or list `group`, such as "environment". */
@@ -84,7 +87,7 @@ json_object *composition_ports(struct project *project, const struct composition
 
 /* ---- recipes.c ---- */
 
-/* The manuals' best Compose file or `docker run` line for the application. Its `file` is NULL if there is none. */
+/* The best Compose file or `docker run` line for the application. Its `file` is NULL if there is none. */
 struct composition recipes_find(struct project *project);
 /* A service of Compose for the arguments of `docker run`. */
 json_object *recipes_read_run(struct project *project, const char *arguments);

@@ -1,4 +1,4 @@
-/* recipes.c - reads the Compose files and `docker run` lines in a project's manuals, and finds the best of them */
+/* recipes.c - finds the best recipe in a project's manuals, or among its Compose files in unusual places */
 #include <string.h>
 #include <strings.h>
 
@@ -157,58 +157,74 @@ static struct composition read_recipe(struct project *project, const char *file,
                                       json_object_to_json_string_ext(root, JSON_C_TO_STRING_NOSLASHESCAPE));
 }
 
-/* 0 if it does not start the application's site, or only adds to another recipe. */
-static int rate(struct project *project, const struct composition *recipe)
+/* ---- Choosing ---- */
+
+/* Whether it starts the application's site, and does not only add to another recipe. */
+static bool is_usable(struct project *project, const struct composition *recipe)
 {
     json_object *service = json_get(recipe->services, recipe->main ?: "");
     const char *image = composition_image(project, recipe, service);
-    if (!service || recipe->is_for_development || !composition_is_complete(recipe))
-        return 0;
-    if (!recipe->dockerfile && !rules_match(project, image, "{own_image}"))
-        return 0;
-    if (!rules_match(project, image, "^[[:alnum:]][[:alnum:]_./@:-]*$") && *image)
-        return 0;
+    if (!service || recipe->is_for_development || !composition_is_complete(recipe) ||
+        !json_count(composition_ports(project, recipe, service)))
+        return false;
+    if (recipe->dockerfile)
+        return true;
 
     /* Another party's image has other paths than the project's own Dockerfile. */
     if (rules_match(project, image, "{repackaged_image}") && rules_hold(project, "{dockerfiles}"))
-        return 0;
+        return false;
+    return rules_match(project, image, "^[[:alnum:]][[:alnum:]_./@:-]*$") &&
+           rules_match(project, image, strchr(image, '/') ? "{own_image}" : "{exact_image}");
+}
 
-    bool has_ports = json_count(composition_ports(project, recipe, service));
-    bool has_volumes = json_count(composition_mounts(project, recipe, service));
-    bool has_stores = json_object_object_length(recipe->services) > 1;
-    if (!has_ports)
-        return 0;
+static int rate(struct project *project, const struct composition *recipe)
+{
+    json_object *service = json_get(recipe->services, recipe->main);
+    bool has_data = json_count(composition_mounts(project, recipe, service));
+    has_data |= json_object_object_length(recipe->services) > 1;
 
     int rating = 1;
-    rating += has_volumes || has_stores ? 4 : 0;
-    rating += strchr(recipe->file, '/') ? 0 : 2;
+    rating += has_data ? 8 : 0;
+    rating += strchr(recipe->file, '/') ? 0 : 4;
+    rating += recipe->line ? 0 : 2;
+    rating += rules_match(project, syntax_last_name(recipe->file), "docker|compose|install|start") ? 1 : 0;
     return rating;
+}
+
+/* Of two that are as good, the first stays. */
+static void keep_better(struct project *project, struct composition *best, struct composition recipe)
+{
+    if (recipe.file && is_usable(project, &recipe) && (!best->file || rate(project, &recipe) > rate(project, best)))
+        *best = recipe;
 }
 
 struct composition recipes_find(struct project *project)
 {
     struct composition best = { 0 };
-    int best_rating = 0;
     int count = 0;
 
     json_each(rules_find_all(project, "{all_manuals}"), match) {
         const char *file = json_get_string(match, "file");
-        if (rules_match(project, file, "{not_for_production}|{side_declaration}"))
+        if (rules_match(project, file, "{not_for_production}|{side_declaration}|{variant_recipe}"))
             continue;
 
         const char *whole = project_read_up_to(project, file, FILE_BYTES_MAX);
         for (const char *text = whole; *text && count < RECIPES_MAX;) {
             const char *start = text;
             struct composition recipe = read_recipe(project, file, &text);
-            int rating = recipe.file ? rate(project, &recipe) : 0;
-            count += recipe.file != NULL;
-            if (rating <= best_rating)
+            if (!recipe.file)
                 continue;
 
-            best = recipe;
-            best.line = syntax_line_number(whole, start);
-            best_rating = rating;
+            recipe.line = syntax_line_number(whole, start);
+            keep_better(project, &best, recipe);
+            count++;
         }
+    }
+
+    json_each(rules_find_all(project, "{all_compose_files}"), found) {
+        const char *file = json_get_string(found, "file");
+        if (!rules_match(project, file, "{not_for_production}|{side_declaration}|{variant_recipe}"))
+            keep_better(project, &best, composition_read(project, file, project_read_source(project, file)));
     }
     return best;
 }

@@ -18,6 +18,7 @@ struct source {
     const char *file, *text;
     bool is_schema; /* it declares variables as the members of a class or object */
     bool is_settings;
+    bool lists_names;             /* its constants are the names of variables */
     const char *prefix;           /* that a library puts before the names of such members and of tags */
     json_object *struct_prefixes; /* see list_struct_prefixes */
 };
@@ -61,7 +62,9 @@ static bool is_read(const struct source *source, const char *word, const char *e
     if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
         return false;
 
-    if (text_begins_with(end + 1, " in os.environ"))
+    bool is_listed = source->lists_names && memchr(word, '_', (size_t)(end - word)) &&
+                     ends_with(text, skip_spaces_back(text, word - 1), " =");
+    if (is_listed || text_begins_with(end + 1, " in os.environ"))
         return true;
 
     const char *opening = skip_spaces_back(text, word - 1);
@@ -349,6 +352,7 @@ void guess_from_sources(struct project *project)
         bool is_schema = strstr(text, "BaseSettings") || strstr(text, "envalid") || strstr(text, "createEnv") ||
                          (strstr(text, "process.env") && (strstr(text, "z.object") || strstr(text, "Joi.object")));
         struct source source = { project, file, text, is_schema, is_settings, .prefix = find_prefix(project, text) };
+        source.lists_names = rules_match(project, file, "(^|/)env(ironment)?(_?(var(iable)?s?|keys|names))?\\.[a-z]+$");
         source.struct_prefixes = strstr(text, "envPrefix") ? list_struct_prefixes(&source) : NULL;
         finds += scan(&source);
     }
