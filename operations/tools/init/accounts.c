@@ -265,8 +265,11 @@ static bool is_of_alternative(const struct accounts *accounts, const struct item
         !rules_match(project, item->file, "{alternative_recipe}"))
         return false;
 
-    if (item->kind == ITEM_MOUNT)
-        return rules_hold(project, "$declares_volumes");
+    if (item->kind == ITEM_MOUNT) {
+        bool is_main_file =
+            !strchr(item->file, '/') && rules_match(project, item->name, "/(config|settings)\\.[a-z]+$");
+        return !is_main_file && rules_hold(project, "$declares_volumes");
+    }
     if (item->kind == ITEM_SETTING)
         return !variables_is_own_key(project, item->name);
     return item->kind == ITEM_COMMAND && !rules_match(project, item->name, "{cron_line}|{setup_command}") &&

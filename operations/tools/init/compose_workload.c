@@ -351,6 +351,21 @@ static void ask_for_visitors(const struct carrier *carrier, const struct carried
                    project_format(project, "%s of the service %s", port, service->label), NULL);
 }
 
+/* An image may have another service's name built in, which no variable then corrects. */
+static void ask_for_names(const struct carrier *carrier, const struct carried *service)
+{
+    array_each(carrier->services, carrier->count, other) {
+        bool is_renamed = carried_is_client(other) && strcmp(other->name, other->label);
+        bool is_told = json_count(carrier_find_references(carrier, service, other->label)) ||
+                       json_count(carrier_find_references(carrier, carrier->web, other->label));
+        bool differs = service->role == ROLE_COMPANION || other->role == ROLE_COMPANION;
+        if (is_renamed && differs && !is_told && depends_on(service->from, other->name))
+            project_ask(carrier->project, carrier->compose->file,
+                        "%s is renamed to %s; if %s connects to that service by name, give it the new name",
+                        other->name, other->label, service->label);
+    }
+}
+
 static void carry_release(const struct carrier *carrier, const struct carried *service)
 {
     struct project *project = carrier->project;
@@ -379,6 +394,7 @@ static void carry_client(const struct carrier *carrier, const struct carried *se
     carry_mounts(carrier, service);
     carry_command(carrier, service);
     carrier_ask_for_rest(carrier, service);
+    ask_for_names(carrier, service);
     if (service->role == ROLE_PROCESS && runs_once(carrier, service)) {
         carry_release(carrier, service);
         return;

@@ -320,6 +320,22 @@ static void state_compose(struct project *project, const struct declared *declar
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);
 }
 
+/* If the Compose file builds a Dockerfile that is not for production, another recipe may have the authors' image. */
+static void avoid_unfit_build(struct project *project, struct declared *declared)
+{
+    const char *flaw;
+    if (!declared->compose.dockerfile || !declared->dockerfile.file || rules_hold(project, "$published") ||
+        !find_flaw(project, declared, &flaw))
+        return;
+
+    struct composition recipe = recipes_find(project, false);
+    if (!recipe.file)
+        return;
+
+    declared->compose = recipe;
+    state_compose(project, declared);
+}
+
 /* What the project calls itself, as alternatives of a regular expression. */
 static void state_names(struct project *project)
 {
@@ -347,6 +363,8 @@ void guess_declarations(struct project *project)
     declared->compose = composition_find(project, is_compose ? file : NULL);
     state_compose(project, declared);
     choose_dockerfile(project, declared, is_compose ? NULL : file);
+    if (!file)
+        avoid_unfit_build(project, declared);
 
     if (file && (!rules_match(project, file, "^{path}$") || *file == '/' ||
                  !(is_compose ? declared->compose.main : declared->dockerfile.file)))

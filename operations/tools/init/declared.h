@@ -88,7 +88,7 @@ json_object *composition_ports(struct project *project, const struct composition
 /* ---- recipes.c ---- */
 
 /* The best Compose file or `docker run` line for the application. Its `file` is NULL if there is none. */
-struct composition recipes_find(struct project *project);
+struct composition recipes_find(struct project *project, bool may_build);
 /* A service of Compose for the arguments of `docker run`. */
 json_object *recipes_read_run(struct project *project, const char *arguments);
 /* The line `services:` at the start of a text, with those that are indented below it; or NULL. */

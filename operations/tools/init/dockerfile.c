@@ -44,7 +44,7 @@ static void skip_here_document(struct reader *reader, const char *arguments, con
     const char *sign = strstr(arguments, "<<");
     if (!sign || sign[2] == '<')
         return;
-    const char *start = sign + strspn(sign, "<-\"'");
+    const char *start = sign + strspn(sign, "<- \"'");
     const char *end = project_format(reader->project, "%.*s", (int)strspn(start, WORD_CHARACTERS), start);
     const char *rest = *text;
     if (!*end || !strstr(rest, project_format(reader->project, "%s\n", end)))

@@ -36,6 +36,11 @@ static json_object *narrow(struct project *project, json_object *ports, const ch
     return json_count(named) ? named : ports;
 }
 
+static const char *list_with_colons(struct project *project, json_object *ports)
+{
+    return project_format(project, ":%s", syntax_join(project, ports, " :", SIZE_MAX));
+}
+
 static void set_port(struct project *project, const char *file, json_object *candidates)
 {
     const char *port = choose(candidates);
@@ -79,9 +84,9 @@ void guess_port(struct project *project, bool is_built)
     check = declared_follow(project, text_or_null(check) ?: dockerfile->health_check);
 
     json_object *of_compose = narrow(project, find_web_ports(project, service, published), check);
+    of_compose = narrow(project, of_compose, list_with_colons(project, exposed));
     json_object *of_image = narrow(project, for_http(project, exposed), check);
-    of_image =
-        narrow(project, of_image, project_format(project, ":%s", syntax_join(project, documented, " :", SIZE_MAX)));
+    of_image = narrow(project, of_image, list_with_colons(project, documented));
 
     const char *port = choose(of_compose);
     if (port && (json_count(exposed) != 1 || !json_has_string(exposed, port)))

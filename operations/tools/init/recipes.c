@@ -185,20 +185,22 @@ static int rate(struct project *project, const struct composition *recipe)
 
     int rating = 1;
     rating += has_data ? 8 : 0;
-    rating += strchr(recipe->file, '/') ? 0 : 4;
+    rating += recipe->line && !strchr(recipe->file, '/') ? 4 : 0;
     rating += recipe->line ? 0 : 2;
     rating += rules_match(project, syntax_last_name(recipe->file), "docker|compose|install|start") ? 1 : 0;
     return rating;
 }
 
 /* Of two that are as good, the first stays. */
-static void keep_better(struct project *project, struct composition *best, struct composition recipe)
+static void keep_better(struct project *project, struct composition *best, struct composition recipe, bool may_build)
 {
+    if (recipe.dockerfile && !may_build)
+        return;
     if (recipe.file && is_usable(project, &recipe) && (!best->file || rate(project, &recipe) > rate(project, best)))
         *best = recipe;
 }
 
-struct composition recipes_find(struct project *project)
+struct composition recipes_find(struct project *project, bool may_build)
 {
     struct composition best = { 0 };
     int count = 0;
@@ -216,7 +218,7 @@ struct composition recipes_find(struct project *project)
                 continue;
 
             recipe.line = syntax_line_number(whole, start);
-            keep_better(project, &best, recipe);
+            keep_better(project, &best, recipe, may_build);
             count++;
         }
     }
@@ -224,7 +226,7 @@ struct composition recipes_find(struct project *project)
     json_each(rules_find_all(project, "{all_compose_files}"), found) {
         const char *file = json_get_string(found, "file");
         if (!rules_match(project, file, "{not_for_production}|{side_declaration}|{variant_recipe}"))
-            keep_better(project, &best, composition_read(project, file, project_read_source(project, file)));
+            keep_better(project, &best, composition_read(project, file, project_read_source(project, file)), may_build);
     }
     return best;
 }

@@ -232,6 +232,9 @@ static void note_literal_key(const struct source *source, const char *word)
         !(strstr(source->text, "session(") && rules_match(project, line, "\\bsecret *: *{q}[^\"'`$]+{q}")))
         return;
 
+    if (rules_match(project, line, "{named_key}"))
+        return;
+
     const char *name = project_format(project, "%.*s", (int)strspn(word, WORD_CHARACTERS), word);
     project->no_memory |=
         json_add_object(project->literal_keys, JSON_TEXT("file", source->file), JSON_TEXT("name", name)) != 0;

@@ -474,6 +474,11 @@ static void decide_plain(const struct variable *variable)
         project_set(project, "environment", variable->name, rules_hold(project, "$image") ? "0.0.0.0" : "%a");
         return;
     }
+    if (is_taken && rules_match(project, variable->value, "{random_text}")) {
+        comment(variable, "");
+        ask(variable, TOPIC_WRITTEN_KEY);
+        return;
+    }
     if (is_taken && *variable->value && !is_example && !rules_match(project, line, "{development_setting}")) {
         const char *remarked =
             project_format(project, "%s ~i ^[ -]*%s *[:=].*#.*{request}", variable->file, variable->name);

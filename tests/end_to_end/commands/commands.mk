@@ -3,6 +3,7 @@ sanitized_tests += %D%/action.sh %D%/all.sh %D%/changes.sh %D%/events.sh %D%/exp
 	%D%/import.sh %D%/libcurl.sh %D%/life.sh %D%/observe.sh %D%/rollback.sh
 sanitized_tests += %D%/environments.sh %D%/init.sh %D%/init_rules.sh %D%/keys.sh %D%/project.sh
 sanitized_tests += %D%/defaults.sh %D%/plugin_versions.sh %D%/slow_restore.sh %D%/slow_slots.sh %D%/waits.sh
+system_tests += %D%/init_compose.sh
 EXTRA_DIST += %D%/init_cases.txt
 plain_tests += %D%/blocked_peers.sh %D%/blocked_port.sh %D%/given_up.sh %D%/team.sh %D%/waiting_on.sh
 sanitized_tests += %D%/pipes_and_locks.sh
