@@ -27,6 +27,8 @@ struct carried {
     /* Those that are not settled yet: {name: {"value", "file", "written", "missing", "is_required", "is_example"}}.
      * All services get the variables of web, so a process or companion has only those that differ. */
     json_object *variables;
+    json_object *inherited; /* {name: true} of those that don't differ */
+    json_object *mounts;    /* see composition_mounts */
 };
 
 struct carrier {
@@ -35,6 +37,8 @@ struct carrier {
     struct carried services[COMPOSITION_SERVICES_MAX];
     size_t count;
     struct carried *web;
+    json_object *sources; /* {source of a mount: {"holder", "is_shared", "is_written", "volume"}} */
+    json_object *volumes; /* {name: true} of those that have been made */
 };
 
 /* A service that the application's variables may lead to. */
@@ -69,13 +73,17 @@ void carrier_rename_host(const struct carrier *carrier, const struct carried *se
 /* Whether the name of a client's variable ties it to the server. references: those of that client. */
 bool carrier_is_for_server(struct project *project, const char *name, const struct carried *server,
                            json_object *references);
-/* Gives a random secret to each key that web and another service have to agree on. */
-void carrier_share_keys(const struct carrier *carrier);
 /* Settles the remaining variables of a process or companion. */
 void carry_variables(const struct carrier *carrier, const struct carried *service);
 
+/* ---- compose_keys.c ---- */
+
+void carrier_share_keys(const struct carrier *carrier);
+
 /* ---- compose_mounts.c ---- */
 
+/* Fills `sources`, when the roles are known. */
+void carrier_index_mounts(const struct carrier *carrier);
 void carry_mounts(const struct carrier *carrier, const struct carried *service);
 
 /* ---- compose_stores.c ---- */

@@ -45,58 +45,105 @@ static json_object *find_volumes(const struct carrier *carrier, const struct car
 
 static void add_volume(const struct carrier *carrier, json_object *volumes, const char *source, const char *target)
 {
-    const char *volume = project_format(carrier->project, "%s:%s", source, target);
-    carrier->project->no_memory |= !json_has_string(volumes, volume) && json_add_string(volumes, volume);
+    struct project *project = carrier->project;
+    const char *volume = project_format(project, "%s:%s", source, project_escape(project, target));
+    project->no_memory |= !json_has_string(volumes, volume) && json_add_string(volumes, volume);
 }
 
-/* Whether a service of another image mounts the same directory. */
-static bool is_shared(const struct carrier *carrier, const struct carried *service, const struct mount *mount)
+/* With a number if the name is taken. */
+static const char *name_volume(const struct carrier *carrier, const char *wish)
+{
+    const char *name = wish;
+    int number = (int)json_get_int(carrier->volumes, wish, 1);
+    while (json_get(carrier->volumes, name))
+        name = project_format(carrier->project, "%s-%d", wish, ++number);
+
+    carrier->project->no_memory |=
+        json_set_int(carrier->volumes, name, 1) || json_set_int(carrier->volumes, wish, number);
+    return name;
+}
+
+/* A store's or companion's directory may have a name such as data.ms. */
+static bool is_file(struct project *project, const struct carried *service, const struct mount *mount)
+{
+    if (has_own_image(service))
+        return image_mounts_file(project, mount->target);
+    return rules_match(project, mount->target, "{file_name}");
+}
+
+/* ---- Shared directories ---- */
+
+static bool can_be_shared(struct project *project, const struct carried *service, const struct mount *mount)
+{
+    return *mount->name && strcmp(mount->source, ".") && !rules_match(project, mount->source, "{host_path}|^/etc/") &&
+           !is_file(project, service, mount) && !project_has(project, mount->source);
+}
+
+void carrier_index_mounts(const struct carrier *carrier)
 {
     struct project *project = carrier->project;
-    if (!*mount->name || *mount->source == '/' || image_mounts_file(project, mount->target) ||
-        project_has(project, mount->source))
-        return false;
-
-    bool is_mounted_by_other = false;
-    bool is_written = !mount->is_read_only;
-    array_each(carrier->services, carrier->count, other) {
-        if (other == service || other->role == ROLE_OMITTED || (has_own_image(other) && has_own_image(service)))
-            continue;
-
-        json_each(composition_mounts(project, carrier->compose, other->from), entry) {
-            struct mount its = read_mount(entry);
-            if (strcmp(identify(&its), identify(mount)))
+    array_each(carrier->services, carrier->count, service) {
+        json_each(service->role == ROLE_OMITTED ? NULL : service->mounts, entry) {
+            struct mount mount = read_mount(entry);
+            if (!can_be_shared(project, service, &mount))
                 continue;
-            is_mounted_by_other = true;
-            is_written |= !its.is_read_only;
+
+            /* `keep` gives the services of the application's image the same directory at the same path. */
+            const char *holder = has_own_image(service) ? mount.target : service->label;
+            json_object *source = json_ensure_object(carrier->sources, identify(&mount));
+            bool is_shared = json_get(source, "holder") && !json_says(source, "holder", holder);
+
+            project->no_memory |= json_set_string(source, "holder", holder) != 0;
+            project->no_memory |= is_shared && json_set_bool(source, "is_shared", true);
+            project->no_memory |= !mount.is_read_only && json_set_bool(source, "is_written", true);
         }
     }
-    return is_mounted_by_other && is_written;
 }
 
-static void carry_shared(const struct carrier *carrier, const struct carried *service, const struct mount *mount)
+static void carry_shared(const struct carrier *carrier, const struct carried *service, const struct mount *mount,
+                         json_object *source)
 {
     struct project *project = carrier->project;
-    const char *name = identify(mount) + strspn(identify(mount), "./~_-");
-    const char *label = project_format(project, "shared-%s", carrier_label(project, name));
+    if (!json_get(source, "volume")) {
+        const char *wish = project_format(project, "shared-%s", carrier_label(project, identify(mount)));
+        project->no_memory |= json_set_string(source, "volume", name_volume(carrier, wish)) != 0;
+    }
+
+    const char *volume = json_get_string_or(source, "volume", "");
     bool is_read_only = mount->is_read_only && !has_own_image(service);
-    add_volume(carrier, find_volumes(carrier, service), label,
+    add_volume(carrier, find_volumes(carrier, service), volume,
                project_format(project, "%s%s", mount->target, is_read_only ? ":ro" : ""));
     if (!has_own_image(service))
         return;
 
     const char *others = json_get_string_or(project->variables, "volumes", "");
-    project_state(project, "volumes", project_format(project, "%s\n%s", mount->target, others));
+    project_state(project, "volumes", project_format(project, "%s\n%.4000s", mount->target, others));
     project_say(project, carrier->compose->file, "%s is the volume %s, which several services use", mount->target,
-                label);
+                volume);
 }
+
+/* A store's files are of no use to the service that mounts a directory above them. */
+static void ask_for_outer(const struct carrier *carrier, const struct carried *service, const struct mount *mount)
+{
+    struct project *project = carrier->project;
+    const char *outer = syntax_folder(project, mount->source);
+    const char *holder = json_get_string(json_get(carrier->sources, outer), "holder");
+    bool is_own = holder && (has_own_image(service) ? *holder == '/' : !strcmp(holder, service->label));
+    if (holder && !is_own && service->role != ROLE_STORE)
+        project_ask(project, carrier->compose->file,
+                    "%s of the service %s is no longer a part of %s, which another service mounts; if both need these "
+                    "files, give both the same volume",
+                    mount->source, service->label, outer);
+}
+
+/* ---- Files ---- */
 
 static void ship(const struct carrier *carrier, const struct carried *service, const struct mount *mount)
 {
     struct project *project = carrier->project;
     json_object *holder = service->role == ROLE_WEB ? project->workload : service->to;
     const char *source = project_format(project, "%%p/%s", project_escape(project, mount->source));
-    const char *volume = project_format(project, "%s:%s", source, mount->target);
+    const char *volume = project_format(project, "%s:%s", source, project_escape(project, mount->target));
     if (has_own_image(service) && json_has_string(json_get(project->workload, "volumes"), volume))
         return;
 
@@ -128,7 +175,8 @@ static bool carry_files(const struct carrier *carrier, const struct carried *ser
     if (rules_match(project, mount->target, "^/etc/(localtime|timezone)$"))
         return true;
     if (!strcmp(mount->source, "."))
-        return mount->is_read_only || rules_match(project, mount->target, "{code_folder}");
+        return mount->is_read_only || (rules_match(project, mount->target, "{code_folder}") &&
+                                       !rules_match(project, mount->target, "{data_name}"));
     if (rules_match(project, mount->source, "{host_path}")) {
         project_ask(project, carrier->compose->file,
                     "%s does not get the host's %s, because a container can't use the node's sockets, devices or "
@@ -140,11 +188,7 @@ static bool carry_files(const struct carrier *carrier, const struct carried *ser
         ship(carrier, service, mount);
         return true;
     }
-
-    /* A store's directory may have a name such as data.ms. */
-    bool is_file = service->role == ROLE_STORE ? rules_match(project, mount->target, "{settings_name}")
-                                               : image_mounts_file(project, mount->target);
-    if (mount->is_read_only || (*mount->source && is_file)) {
+    if (mount->is_read_only || (*mount->source && is_file(project, service, mount))) {
         ask_for_file(carrier, service, mount, "from");
         return true;
     }
@@ -159,18 +203,20 @@ static bool carry_files(const struct carrier *carrier, const struct carried *ser
 void carry_mounts(const struct carrier *carrier, const struct carried *service)
 {
     struct project *project = carrier->project;
-    int count = 0;
-    json_each(composition_mounts(project, carrier->compose, service->from), entry) {
+    json_each(service->mounts, entry) {
         struct mount mount = read_mount(entry);
-        if (is_shared(carrier, service, &mount)) {
-            carry_shared(carrier, service, &mount);
-        } else if (carry_files(carrier, service, &mount)) {
+        json_object *source = json_get(carrier->sources, identify(&mount));
+        if (json_get(source, "is_shared") && json_get(source, "is_written")) {
+            carry_shared(carrier, service, &mount, source);
             continue;
-        } else if (has_own_image(service)) {
-            image_keep(project, carrier->compose->file, mount.target);
-        } else {
-            const char *name = count++ ? project_format(project, "%s-%d", service->label, count) : service->label;
-            add_volume(carrier, find_volumes(carrier, service), name, mount.target);
         }
+        if (carry_files(carrier, service, &mount))
+            continue;
+
+        ask_for_outer(carrier, service, &mount);
+        if (has_own_image(service))
+            image_keep(project, carrier->compose->file, mount.target);
+        else
+            add_volume(carrier, find_volumes(carrier, service), name_volume(carrier, service->label), mount.target);
     }
 }

@@ -188,18 +188,33 @@ static void connect_client(const struct carrier *carrier, const struct carried *
     }
 }
 
+/* Only the application reaches a store, so it can do without a password that its command would show. */
 static void carry_store_command(const struct carrier *carrier, const struct carried *store)
 {
-    const char *command = carrier_text(carrier, json_get(store->from, "command"));
-
-    /* Only the application reaches a store, so it can do without a password that its command would show. */
-    if (!strstr(command, "requirepass"))
+    struct project *project = carrier->project;
+    json_object *command = json_get(store->from, "command");
+    if (!strstr(carrier_text(carrier, command), "requirepass")) {
         carry_command(carrier, store);
-    else if (strstr(command, "appendonly"))
-        project_ask(carrier->project, carrier->compose->file,
-                    "the command of %s is left out, because it contains a password; to keep its append-only file, "
-                    "give the service the command `redis-server --appendonly yes`",
+        return;
+    }
+
+    json_object *words =
+        json_get_string(store->from, "command") ? syntax_words(project, json_object_get_string(command)) : command;
+    json_object *rest = project_new_array(project);
+    bool is_password = false;
+    json_each_string(words, word) {
+        bool is_option = text_equals(word, "--requirepass");
+        project->no_memory |= word && !is_option && !is_password && json_add_string(rest, word);
+        is_password = is_option;
+    }
+
+    if (json_count(rest) == json_count(words))
+        project_ask(project, carrier->compose->file,
+                    "the command of %s is left out, because it contains a password; if its other options are needed, "
+                    "give the service that command without the password",
                     store->name);
+    else if (json_count(rest) && !json_set(store->from, "command", json_ref(rest)))
+        carry_command(carrier, store);
 }
 
 static void ask_for_connection(const struct carrier *carrier, const struct carried *store)

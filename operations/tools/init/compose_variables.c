@@ -1,4 +1,4 @@
-/* compose_variables.c - the variables of a Compose file's services, and the hosts and keys that connect these services
+/* compose_variables.c - the variables of a Compose file's services, and the hosts that connect these services
  */
 #include <string.h>
 
@@ -49,8 +49,11 @@ void carrier_drop_inherited(const struct carrier *carrier, const struct carried 
         json_object *inherited = json_get(carrier->web->variables, name);
         bool is_same = json_equal(json_get(variable, "value"), json_get(inherited, "value")) &&
                        json_equal(json_get(variable, "missing"), json_get(inherited, "missing"));
-        if (is_same || json_get(variable, "is_example"))
-            json_object_object_del(service->variables, name);
+        if (!is_same && !json_get(variable, "is_example"))
+            continue;
+
+        carrier->project->no_memory |= is_same && json_set_bool(service->inherited, name, true);
+        json_object_object_del(service->variables, name);
     }
 }
 
@@ -119,8 +122,6 @@ void carrier_rename_host(const struct carrier *carrier, const struct carried *se
     }
 }
 
-/* ---- Keys that services share ---- */
-
 bool carrier_is_for_server(struct project *project, const char *name, const struct carried *server,
                            json_object *references)
 {
@@ -137,108 +138,6 @@ bool carrier_is_for_server(struct project *project, const char *name, const stru
             return true;
     }
     return false;
-}
-
-/* NAME if the variable is written as ${NAME}, with or without a default; otherwise NULL. */
-static const char *find_source(struct project *project, json_object *variable)
-{
-    const char *written = json_get_string(variable, "written");
-    if (!rules_match(project, written, "^\\$(\\w+|\\{\\w+(:?[-?][^}]*)?\\})$"))
-        return NULL;
-
-    written += strspn(written, "${");
-    return project_format(project, "%.*s", (int)strspn(written, WORD_CHARACTERS), written);
-}
-
-/* Whether a variable of another service takes its value, or a part of it, from where web's key does. */
-static bool has_same_origin(struct project *project, json_object *key, const char *name, json_object *variable)
-{
-    const char *source = find_source(project, key);
-    if (source)
-        return rules_match(project, json_get_string(variable, "written"),
-                           project_format(project, "\\$\\{?%s\\b", source));
-
-    const char *value = json_get_string(key, "value");
-    return *value && json_says(variable, "value", value) && variables_sounds_secret(project, name);
-}
-
-/* Whether web's key is one that another service checks. Any other may be a third party's, and is not made up. */
-static bool is_shared_key(const struct carrier *carrier, const char *name, json_object *key)
-{
-    struct project *project = carrier->project;
-    array_each(carrier->services, carrier->count, other) {
-        if (other == carrier->web || !carried_is_client(other))
-            continue;
-
-        json_object *references = carrier_find_references(carrier, carrier->web, other->label);
-        if (!variables_is_own_key(project, name) && !carrier_is_for_server(project, name, other, references))
-            continue;
-
-        json_each_member(other->variables, other_name, variable) {
-            if (has_same_origin(project, key, other_name, variable))
-                return true;
-        }
-    }
-    return false;
-}
-
-/* The variable's value with the secrets in `values`, all of which have their specifiers. */
-static const char *compose_value(struct project *project, json_object *variable, json_object *values)
-{
-    const char *written = project_escape(project, json_get_string(variable, "written"));
-    const char *value = syntax_substitute(project, written, values, NULL);
-    if (rules_match(project, value, "^%\\{secret:\\w+\\}$"))
-        return project_format(project, "%.*s", (int)(strlen(value) - strlen("%{}")), value + strlen("%{"));
-    return value;
-}
-
-static void settle_shared(const struct carrier *carrier, const struct carried *service, json_object *keys,
-                          json_object *values)
-{
-    struct project *project = carrier->project;
-    json_each_member(service->variables, name, variable) {
-        const char *value = NULL;
-        json_each_member(keys, key_name, key) {
-            if (!has_same_origin(project, key, name, variable))
-                continue;
-            value = find_source(project, key) ? compose_value(project, variable, values)
-                                              : project_format(project, "secret:%s", key_name);
-        }
-        if (value)
-            carrier_settle(carrier, service, name, value);
-    }
-}
-
-void carrier_share_keys(const struct carrier *carrier)
-{
-    struct project *project = carrier->project;
-    json_object *keys = project_new_object(project);
-    json_object *values = project_new_object(project);
-    json_each_member(carrier->compose->values, source, example)
-        project->no_memory |= json_set_string(values, source, project_escape(project, json_object_get_string(example)));
-
-    json_each_member(carrier->web->variables, name, key) {
-        if (!variables_sounds_secret(project, name) || !is_shared_key(carrier, name, key))
-            continue;
-
-        const char *origin = find_source(project, key);
-        project->no_memory |= json_set(keys, name, json_ref(key)) != 0;
-        project->no_memory |= origin && !strstr(json_get_string_or(values, origin, ""), "%{secret:") &&
-                              json_set_format(values, origin, "%%{secret:%s}", name);
-        project_say(project, carrier->compose->file, "%s is a random secret that several services share", name);
-    }
-
-    array_each(carrier->services, carrier->count, service) {
-        if (service != carrier->web && carried_is_client(service))
-            settle_shared(carrier, service, keys, values);
-    }
-
-    json_each_member(keys, shared, entry) {
-        const char *origin = find_source(project, entry);
-        const char *value =
-            origin ? compose_value(project, entry, values) : project_format(project, "secret:%s", shared);
-        carrier_settle(carrier, carrier->web, shared, value);
-    }
 }
 
 /* ---- The remaining variables of other services than web ---- */
@@ -276,7 +175,8 @@ static void carry_plain(const struct carrier *carrier, const struct carried *ser
 
     if (json_get(variable, "missing")) {
         ask(carrier, service, json_get_bool(variable, "is_required", false) ? TOPIC_REQUIRED : TOPIC_OPTION, name);
-    } else if (rules_match(project, value, "://[^/]*:[^/]*@|{placeholder}")) {
+    } else if (rules_match(project, value, "://[^/]*:[^/]*@|{placeholder}|{random_text}") ||
+               rules_match(project, line, "(AUTH|LOGIN|CREDENTIALS)=[^:]+:[^/]")) {
         ask(carrier, service, TOPIC_REQUIRED, name);
     } else if (!rules_match(project, line, "{development_setting}")) {
         if (rules_match(project, value, "localhost|127\\.0\\.0\\.1"))

@@ -12,6 +12,7 @@ const char *carrier_label(struct project *project, const char *name)
 {
     char label[48];
     size_t length = 0;
+    name += strspn(name, "./~_-");
     for (; name[length] && length < sizeof label; length++) {
         bool is_letter = name[length] != '_' && strchr(WORD_CHARACTERS, name[length]);
         label[length] = is_letter ? name[length] | ('a' - 'A') : '-';
@@ -47,7 +48,8 @@ void carry_command(const struct carrier *carrier, const struct carried *service)
         project_ask(project, carrier->compose->file,
                     "the command of the service %s uses %s, which has no value; complete the command", service->label,
                     missing);
-    if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw|--[a-z-]*(secret|token)(-key)?[ =]"))
+    if (rules_match(project, json_object_get_string(command), "{secret_argument}") ||
+        rules_match(project, text, "{secret_argument}"))
         project_ask(project, carrier->compose->file,
                     "the command of the service %s contains a password; make the command read it from a variable",
                     service->label);
@@ -73,10 +75,11 @@ static void ask_for_keys(const struct carrier *carrier, const struct carried *se
     struct project *project = carrier->project;
     json_each_member(service->from, key, value) {
         /* After `cap_drop: [ALL]`, `cap_add` restores what a container has by default. */
-        bool restores = !strcmp(key, "cap_add") && json_get(service->from, "cap_drop");
+        bool restores =
+            !strcmp(key, "cap_add") && rules_match(project, carrier_text(carrier, value), "{default_capabilities}");
         bool is_bridged = !strcmp(key, "network_mode") && json_says(service->from, key, "bridge");
         if (restores || is_bridged || rules_match(project, key, "{settled_key}") ||
-            !rules_match(project, key, "^\\w+$"))
+            !rules_match(project, key, "^[[:alpha:]_-]+$") || text_begins_with(key, "x-"))
             continue;
 
         project_ask(project, carrier->compose->file,
@@ -158,8 +161,8 @@ static bool is_switched_off(const struct carrier *carrier, const struct carried 
 
 static bool shares_files(const struct carrier *carrier, const struct carried *service)
 {
-    json_object *own = composition_mounts(carrier->project, carrier->compose, carrier->web->from);
-    json_each(composition_mounts(carrier->project, carrier->compose, service->from), mount) {
+    json_object *own = carrier->web->mounts;
+    json_each(service->mounts, mount) {
         if (json_find(own, "name", json_get_string(mount, "name")))
             return true;
     }
@@ -210,7 +213,7 @@ static bool is_behind_proxy(const struct carrier *carrier, const struct carried 
     const char *pattern = project_format(project, "[ /]%s:[0-9$]", service->name);
     array_each(carrier->services, rules_match(project, service->name, "^{path}$") ? carrier->count : 0, proxy) {
         bool is_proxy = rules_match(project, proxy->image, "{proxy_image}");
-        json_each(is_proxy ? composition_mounts(project, carrier->compose, proxy->from) : NULL, mount) {
+        json_each(is_proxy ? proxy->mounts : NULL, mount) {
             const char *source = json_get_string(mount, "source");
             if (rules_match(project, source, "^[[:alnum:]._]{path}$") &&
                 rules_hold(project, project_format(project, "%s %s/* ~ %s", source, source, pattern)))
@@ -298,6 +301,8 @@ static void read_services(struct carrier *carrier)
             .from = from,
             .to = project_new_object(project),
             .variables = carrier_read_variables(carrier, from),
+            .inherited = project_new_object(project),
+            .mounts = composition_mounts(project, compose, from),
         };
         if (is_web) {
             service->label = "web";
@@ -312,6 +317,11 @@ static void assign_roles(struct carrier *carrier)
         const char *name = service->name;
         carrier_rename_host(carrier, service, carrier_text(carrier, json_get(service->from, "container_name")), name);
         carrier_rename_host(carrier, service, carrier_text(carrier, json_get(service->from, "hostname")), name);
+
+        json_each_member(json_get_object(service->from, "networks"), network, settings) {
+            json_each_string(json_get(settings, "aliases"), alias)
+                carrier_rename_host(carrier, service, alias ?: "", name);
+        }
     }
 
     array_each(carrier->services, carrier->count, service) {
@@ -381,6 +391,10 @@ static void carry_release(const struct carrier *carrier, const struct carried *s
         return;
     }
 
+    json_each_member(service->variables, name, variable)
+        topics_add(project, TOPIC_OPTION, file, project_format(project, "%s of the service %s", name, service->label),
+                   NULL);
+
     project->no_memory |= json_set(project->workload, "release", json_ref(command)) != 0;
     project_say(project, file, "the command of %s is used as `release`, which runs before each new version starts",
                 service->name);
@@ -421,9 +435,11 @@ static void carry_client(const struct carrier *carrier, const struct carried *se
 
 void carry_compose(struct project *project, const struct declared *declared)
 {
-    struct carrier carrier = { project, .compose = &declared->compose };
+    struct carrier carrier = { project, &declared->compose, .sources = project_new_object(project),
+                               .volumes = project_new_object(project) };
     read_services(&carrier);
     assign_roles(&carrier);
+    carrier_index_mounts(&carrier);
     carry_arguments(&carrier);
 
     array_each(carrier.services, carrier.count, service) {

@@ -2,6 +2,7 @@ operations_sources += \
 	%D%/accounts.c %D%/accounts.h \
 	%D%/accounts_settings.c \
 	%D%/carrier.h \
+	%D%/compose_keys.c \
 	%D%/compose_mounts.c \
 	%D%/compose_stores.c \
 	%D%/compose_variables.c \

@@ -3,14 +3,16 @@
 #include <strings.h>
 
 #include "common/base/array.h"
+#include "common/base/buffer.h"
 #include "operations/tools/init/declared.h"
 
 #define LINE_BYTES_MAX 4000
 #define RECIPES_MAX 200
+#define SHORT_SWITCHES "-ditPT"
 
 /* ---- `docker run` ---- */
 
-/* The service's key for an option of `docker run`; NULL if the option does not matter. */
+/* The service's key for an option of `docker run`; NULL if it has none. */
 static const char *find_key(const char *option)
 {
     static const struct {
@@ -54,37 +56,71 @@ static const char *find_field(struct project *project, const char *fields, const
     return "";
 }
 
+/* For the value of --volume or --mount; NULL if it keeps nothing. */
 static const char *as_volume(struct project *project, const char *text)
 {
     const char *target = find_field(project, text, (const char *const[]){ "target", "destination", "dst", NULL });
     const char *source = find_field(project, text, (const char *const[]){ "source", "src", NULL });
-    return *target ? project_format(project, "%s:%s", text_or_null(source) ?: "data", target) : text;
+    if (!*target)
+        return text;
+    if (strstr(text, "type=tmpfs"))
+        return NULL;
+
+    bool is_read_only = rules_match(project, text, ",(ro|readonly)(=(true|1))?(,|$)");
+    return project_format(project, "%s:%s%s", text_or_null(source) ?: "data", target, is_read_only ? ":ro" : "");
 }
 
-static void add_option(struct project *project, json_object *service, const char *key, const char *value)
+/* An option that has no key keeps its name, so that it is reported. */
+static void add_option(struct project *project, json_object *service, const char *option, const char *value)
 {
-    bool is_list = text_is_listed(key, (const char *const[]){ "volumes", "environment", "ports", NULL });
+    const char *key = find_key(option) ?: option + strspn(option, "-");
     if (!strcmp(key, "volumes"))
         value = as_volume(project, value);
 
     /* Any other network only connects containers. */
-    if (!strcmp(key, "network_mode") && strcmp(value, "host"))
+    bool is_harmless =
+        !strcmp(key, "network_mode") ? strcmp(value, "host") : rules_match(project, option, "{harmless_option}");
+    if (!value || is_harmless)
         return;
 
-    if (is_list)
+    if (text_is_listed(key, (const char *const[]){ "volumes", "environment", "ports", NULL }))
         project->no_memory |= json_add_string(json_ensure_array(service, key), value) != 0;
     else
         project->no_memory |= json_set_string(service, key, value) != 0;
 }
 
+/* Returns whether the option takes `next` as its value. Short options may be joined, as in -dp80:80. */
+static bool read_option(struct project *project, json_object *service, const char *word, const char *next)
+{
+    if (!word[strspn(word, SHORT_SWITCHES)] || rules_match(project, word, "{docker_switch}"))
+        return false;
+    if (!strcmp(word, "--privileged")) {
+        add_option(project, service, word, "true");
+        return false;
+    }
+
+    bool is_long = word[1] == '-';
+    const char *name = is_long ? word + 1 : word + strspn(word, SHORT_SWITCHES);
+    int length = is_long ? (int)strcspn(name, "=") : (int)strnlen(name, 1);
+    const char *attached = name[length] ? name + length + (name[length] == '=') : NULL;
+    if (attached || next)
+        add_option(project, service, project_format(project, "-%.*s", length, name), attached ?: next);
+    return !attached;
+}
+
 /* As Compose would write it: the working directory is ".", and any other output of a command is a missing variable. */
 static const char *without_subshells(struct project *project, const char *text)
 {
-    for (const char *at; (at = strstr(text, "$(")) && strchr(at, ')');) {
-        const char *replacement = strncasecmp(at, "$(pwd)", strlen("$(pwd)")) ? "${OUTPUT_OF_A_COMMAND}" : ".";
-        text = project_format(project, "%.*s%s%s", (int)(at - text), text, replacement, strchr(at, ')') + 1);
+    struct buffer result = { 0 };
+    for (const char *at; (at = strstr(text, "$(")) && strchr(at, ')'); text = strchr(at, ')') + 1) {
+        buffer_add_bytes(&result, text, (size_t)(at - text));
+        buffer_add(&result, strncasecmp(at, "$(pwd)", strlen("$(pwd)")) ? "${OUTPUT}" : ".");
     }
-    return text;
+    buffer_add(&result, text);
+
+    AUTO_FREE char *whole = buffer_take(&result);
+    project->no_memory |= !whole;
+    return project_format(project, "%s", whole ?: "");
 }
 
 json_object *recipes_read_run(struct project *project, const char *arguments)
@@ -94,24 +130,21 @@ json_object *recipes_read_run(struct project *project, const char *arguments)
 
     for (size_t i = 0; i < json_count(words) && json_string_at(words, i); i++) {
         const char *word = json_string_at(words, i);
-        if (rules_match(project, word, "^ ?[#|&;>]"))
+        if (rules_match(project, word, "^ ?([#|&;>]|[12]>)"))
             break;
-
-        if (json_get(service, "image")) {
-            project->no_memory |= json_add_string(json_ensure_array(service, "command"), word) != 0;
-        } else if (rules_match(project, word, "^[[:alnum:]<$[][^ ]*$")) {
-            project->no_memory |= json_set_string(service, "image", word) != 0;
-        } else if (!strcmp(word, "--privileged")) {
-            add_option(project, service, "privileged", "true");
-        } else if (*word == '-' && !rules_match(project, word, "{docker_switch}")) {
-            const char *key = find_key(project_format(project, "%.*s", (int)strcspn(word, "="), word));
-            if (rules_match(project, word, "^-[dit]+p$"))
-                key = "ports";
-
-            const char *value = strchr(word, '=') ? strchr(word, '=') + 1 : json_string_at(words, ++i);
-            if (key && value)
-                add_option(project, service, key, value);
+        if (*word == '-' && !json_get(service, "image")) {
+            i += read_option(project, service, word, json_string_at(words, i + 1));
+            continue;
         }
+
+        bool is_last = *word && word[strlen(word) - 1] == ';';
+        word = project_format(project, "%.*s", (int)strlen(word) - is_last, word);
+        if (json_get(service, "image"))
+            project->no_memory |= json_add_string(json_ensure_array(service, "command"), word) != 0;
+        else if (rules_match(project, word, "^[[:alnum:]<$[][^ ]*$"))
+            project->no_memory |= json_set_string(service, "image", word) != 0;
+        if (is_last)
+            break;
     }
     return service;
 }

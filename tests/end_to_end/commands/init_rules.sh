@@ -57,6 +57,15 @@ printf '%s\n' 'FROM debian' 'COPY . .' 'EXPOSE 80' 'CMD /shop' >Dockerfile
 writes
 contains "$result" "keep: [/orders]"
 
+project many-subshells
+printf '%s\n' 'FROM debian' 'COPY . .' 'EXPOSE 80' 'CMD /shop' >Dockerfile
+python3 -c 'print(("docker run -d " + "$()" * 1300 + "\n") * 40)' >README.md
+python3 - <<'END'
+import resource, subprocess
+subprocess.run(["memories", "--quiet", "init"], check=True)
+assert resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss < 500_000, "init needs more than 500 MB"
+END
+
 project committed
 mkdir -p themes/plain
 touch index.html about.html notes.html 'themes/plain/a b.css' themes/mine.css .env.local site.key
