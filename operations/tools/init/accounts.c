@@ -272,8 +272,8 @@ static bool is_of_alternative(const struct accounts *accounts, const struct item
     }
     if (item->kind == ITEM_SETTING)
         return !variables_is_own_key(project, item->name);
-    return item->kind == ITEM_COMMAND && !rules_match(project, item->name, "{cron_line}|{setup_command}") &&
-           !text_or_null(item->remark);
+    return item->kind == ITEM_COMMAND && item->source == SOURCE_RECIPE &&
+           !rules_match(project, item->name, "{cron_line}|{setup_command}") && !text_or_null(item->remark);
 }
 
 static void account_for_item(const struct accounts *accounts, const struct item *item)

@@ -178,7 +178,7 @@ static int rate_service(struct project *project, const struct composition *compo
         rules_match(project, name, "^(({project_names})[-_])?(web|app|server|front(end)?|ui|{project_names})$") ? 1 : 0;
     rating += rules_match(project, image, "{exact_image}") ? 1 : 0;
     rating += json_count(composition_ports(project, compose, service)) ? 3 : 0;
-    rating += rules_match(project, json_object_get_string(json_get(service, "ports")), "[\"-](80|443)\\}?:") ? 2 : 0;
+    rating += rules_match(project, json_object_get_string(json_get(service, "ports")), "[\"-]443\\}?:") ? 2 : 0;
     rating += rules_match(project, name, "{process_name}") ? 0 : 8;
     rating += is_built_here || has_own_name ? 16 : 0;
     return rating;

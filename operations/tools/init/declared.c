@@ -304,6 +304,8 @@ static void state_compose(struct project *project, const struct declared *declar
 
     json_object *main = main_service(declared);
     const char *image = composition_published_image(project, compose, main);
+    if (compose->is_found_elsewhere && rules_match(project, image, "{local_image}"))
+        image = NULL;
 
     /* Whatever its name: beside a service that runs the project's code, it would be a tool. */
     bool is_at_top = compose->file && !strchr(compose->file, '/');
@@ -315,6 +317,7 @@ static void state_compose(struct project *project, const struct declared *declar
     project_state(project, "compose_main", compose->is_for_development ? NULL : compose->main);
     project_state(project, "recipe_line", compose->line ? project_format(project, "%d", compose->line) : NULL);
     project_state(project, "compose_example", compose->is_for_development ? NULL : compose->example);
+    project_state(project, "recipe_is_elsewhere", compose->is_found_elsewhere ? "yes" : NULL);
     project_state(project, "offered", image);
     project_state(project, "offers_site", offers_site ? "yes" : NULL);
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);

@@ -33,10 +33,11 @@ struct composition {
     int line;         /* where it begins in a manual; 0 for a file of its own */
     const char *folder;
     json_object *services;
-    json_object *values;    /* {name: value} of the examples for its .env and the application's env_file */
-    const char *example;    /* the last of these files, or NULL */
-    const char *main;       /* the name of the application's service, or NULL */
-    const char *dockerfile; /* that this service builds, or NULL */
+    json_object *values;     /* {name: value} of the examples for its .env and the application's env_file */
+    const char *example;     /* the last of these files, or NULL */
+    const char *main;        /* the name of the application's service, or NULL */
+    const char *dockerfile;  /* that this service builds, or NULL */
+    bool is_found_elsewhere; /* by recipes_find */
     bool mounts_code;
     bool is_for_development; /* it says so, or runs the mounted sources or a development server */
 };

@@ -56,6 +56,7 @@ static void add_procfile(struct project *project, const struct declared *declare
     if (rules_hold(project, "$started ~ Procfile|foreman|honcho|overmind|hivemind") &&
         rules_hold(project, "!$image_command ~ ( |^)web *$")) {
         project_say(project, "Procfile", "the image itself starts the processes of the Procfile");
+        project_state(project, "starts_procfile", "yes");
         return;
     }
 

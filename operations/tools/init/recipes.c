@@ -203,11 +203,17 @@ static bool is_usable(struct project *project, const struct composition *recipe)
     if (recipe->dockerfile)
         return true;
 
-    /* Another party's image has other paths than the project's own Dockerfile. */
-    if (rules_match(project, image, "{repackaged_image}") && rules_hold(project, "{dockerfiles}"))
+    if (!rules_match(project, image, "^[[:alnum:]][[:alnum:]_./@:-]*$"))
         return false;
-    return rules_match(project, image, "^[[:alnum:]][[:alnum:]_./@:-]*$") &&
-           rules_match(project, image, strchr(image, '/') ? "{own_image}" : "{exact_image}");
+
+    /* Another party's image has other paths than the project's Dockerfile, and one without an owner is built from it.
+     */
+    bool has_dockerfile = rules_hold(project, "{dockerfiles}");
+    if (rules_match(project, image, "{local_image}"))
+        return has_dockerfile && rules_match(project, image, "{exact_image}");
+    if (rules_match(project, image, "{repackaged_image}") && has_dockerfile)
+        return false;
+    return rules_match(project, image, "{own_image}");
 }
 
 static int rate(struct project *project, const struct composition *recipe)
@@ -261,5 +267,7 @@ struct composition recipes_find(struct project *project, bool may_build)
         if (!rules_match(project, file, "{not_for_production}|{side_declaration}|{variant_recipe}"))
             keep_better(project, &best, composition_read(project, file, project_read_source(project, file)), may_build);
     }
+
+    best.is_found_elsewhere = true;
     return best;
 }
