@@ -114,8 +114,10 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
     if (!rules_match(project, setting->name, "{secret_ending}") && rules_match(project, item->value, "^[a-z_]+s$"))
         return true; /* a name, as in PASSWORD_TABLE=resets */
 
-    /* In a file of settings, `key` is more often that of a table. */
-    if (!is_variable && !is_own &&
+    /* In a file of settings or in a constant, `key` is more often that of a table. */
+    bool is_constant =
+        !json_get(project->names, item->name) && rules_match(project, item->file, "\\.(py|[jt]s|go|php|rs)$");
+    if ((!is_variable || is_constant) && !is_own &&
         (!rules_match(project, key, "{certain_secret}") || rules_match(project, key, "{form_name}")))
         return true;
 

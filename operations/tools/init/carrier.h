@@ -56,6 +56,16 @@ void carry_command(const struct carrier *carrier, const struct carried *service)
 /* Makes decisions of the keys of a service that are not taken. */
 void carrier_ask_for_rest(const struct carrier *carrier, const struct carried *service);
 
+/* ---- compose_roles.c ---- */
+
+/* Fills `services`, and renames the hosts in their variables. */
+void carrier_assign_roles(struct carrier *carrier);
+bool carried_depends_on(const struct carried *service, const char *name);
+/* Whether it has ended before the others start. */
+bool carried_runs_once(const struct carrier *carrier, const struct carried *service);
+/* Whether the settings of a proxy forward requests to it. */
+bool carried_is_behind_proxy(const struct carrier *carrier, const struct carried *service);
+
 /* ---- compose_variables.c ---- */
 
 json_object *carrier_read_variables(const struct carrier *carrier, json_object *service);

@@ -118,7 +118,7 @@ static void carry_shared(const struct carrier *carrier, const struct carried *se
 
     const char *others = json_get_string_or(project->variables, "volumes", "");
     project_state(project, "volumes", project_format(project, "%s\n%.4000s", mount->target, others));
-    project_say(project, carrier->compose->file, "%s is the volume %s, which several services use", mount->target,
+    project_say(project, carrier->compose->file, "%s is the volume %s, which is also mounted elsewhere", mount->target,
                 volume);
 }
 

@@ -1,4 +1,4 @@
-/* compose_workload.c - gives each service of a Compose file its role in the workload, see carrier.h */
+/* compose_workload.c - adds the services of a Compose file to the workload, with their commands, see carrier.h */
 #include <string.h>
 
 #include "operations/tools/init/carrier.h"
@@ -48,7 +48,7 @@ void carry_command(const struct carrier *carrier, const struct carried *service)
         project_ask(project, carrier->compose->file,
                     "the command of the service %s uses %s, which has no value; complete the command", service->label,
                     missing);
-    if (rules_match(project, json_object_get_string(command), "{secret_argument}") ||
+    if (rules_match(project, json_object_get_string(command), "{secret_variable}") ||
         rules_match(project, text, "{secret_argument}"))
         project_ask(project, carrier->compose->file,
                     "the command of the service %s contains a password; make the command read it from a variable",
@@ -74,7 +74,7 @@ static void ask_for_keys(const struct carrier *carrier, const struct carried *se
 {
     struct project *project = carrier->project;
     json_each_member(service->from, key, value) {
-        /* After `cap_drop: [ALL]`, `cap_add` restores what a container has by default. */
+        /* After `cap_drop: [ALL]`, `cap_add` may only restore what a container has by default. */
         bool restores =
             !strcmp(key, "cap_add") && rules_match(project, carrier_text(carrier, value), "{default_capabilities}");
         bool is_bridged = !strcmp(key, "network_mode") && json_says(service->from, key, "bridge");
@@ -104,7 +104,8 @@ void carrier_ask_for_rest(const struct carrier *carrier, const struct carried *s
     const char *file = composition_env_file(project, compose, service->from);
     bool is_of_web = text_equals(file, composition_env_file(project, compose, carrier->web->from));
     bool is_read = compose->example && (is_of_web || !strcmp(syntax_last_name(file ?: ""), ".env"));
-    if (json_get(service->from, "env_file") && (!is_read || json_count(json_get(service->from, "env_file")) > 1))
+    if (file && json_get(service->from, "env_file") &&
+        (!is_read || json_count(json_get(service->from, "env_file")) > 1))
         project_ask(project, compose->file,
                     "the key `env_file` of the service %s is not read; add the variables from %s to the "
                     "service's `environment`",
@@ -133,223 +134,12 @@ static void carry_arguments(const struct carrier *carrier)
     }
 }
 
-/* ---- Roles ---- */
-
-static bool depends_on(json_object *service, const char *name)
-{
-    json_object *others = json_get(service, "depends_on") ?: json_get(service, "links");
-    return json_get(others, name) || json_has_string(others, name);
-}
-
-/* One that has ended before the others start. */
-static bool runs_once(const struct carrier *carrier, const struct carried *service)
-{
-    array_each(carrier->services, carrier->count, other) {
-        json_object *dependency = json_get(json_get(other->from, "depends_on"), service->name);
-        if (json_says(dependency, "condition", "service_completed_successfully"))
-            return true;
-    }
-    return rules_match(carrier->project, service->name, "migrat|prestart|(^|[-_])(init|setup)$|create.?bucket");
-}
-
-/* Whether Compose starts it only on request. */
-static bool is_switched_off(const struct carrier *carrier, const struct carried *service)
-{
-    json_object *replicas = json_get(json_get(service->from, "deploy"), "replicas") ?: json_get(service->from, "scale");
-    return json_get(service->from, "profiles") || !strcmp(carrier_text(carrier, replicas), "0");
-}
-
-static bool shares_files(const struct carrier *carrier, const struct carried *service)
-{
-    json_object *own = carrier->web->mounts;
-    json_each(service->mounts, mount) {
-        if (json_find(own, "name", json_get_string(mount, "name")))
-            return true;
-    }
-    return json_get(service->from, "volumes_from");
-}
-
-static void omit_proxy(const struct carrier *carrier, const struct carried *proxy)
-{
-    struct project *project = carrier->project;
-    const char *file = carrier->compose->file;
-    if (shares_files(carrier, proxy))
-        project_ask(project, file,
-                    "%s is left out, but it served files of the application; make sure that the application "
-                    "serves these files, or add %s to `services` under the name `web`",
-                    proxy->name, proxy->name);
-    else
-        project_say(project, file, "%s is left out; the node's gateway replaces it", proxy->name);
-
-    json_each_string(composition_ports(project, carrier->compose, proxy->from), port) {
-        if (!rules_match(project, port, "^(80|443|8080|8443)$"))
-            topics_add(project, TOPIC_PORT, file, port, project_format(project, "of the proxy %s", proxy->name));
-    }
-}
-
-static void omit_tool(const struct carrier *carrier, const struct carried *tool)
-{
-    struct project *project = carrier->project;
-    const char *file = carrier->compose->file;
-    project_say(project, file, "%s is left out, because it is a tool or an optional service", tool->name);
-
-    json_each_string(carrier_find_references(carrier, carrier->web, tool->name), key) {
-        project_ask(project, file,
-                    "the variable %s pointed to %s, which is not deployed; if the application needs such a server, "
-                    "set the variable to a real one",
-                    key, tool->name);
-        json_object_object_del(carrier->web->variables, key);
-    }
-}
-
-/* Whether the settings of a proxy forward requests to the service. */
-static bool is_behind_proxy(const struct carrier *carrier, const struct carried *service)
-{
-    struct project *project = carrier->project;
-    const char *labels = json_object_get_string(json_get(service->from, "labels"));
-    if (rules_match(project, labels, "traefik\\.http\\.routers|caddy[._]"))
-        return true;
-
-    const char *pattern = project_format(project, "[ /]%s:[0-9$]", service->name);
-    array_each(carrier->services, rules_match(project, service->name, "^{path}$") ? carrier->count : 0, proxy) {
-        bool is_proxy = rules_match(project, proxy->image, "{proxy_image}");
-        json_each(is_proxy ? proxy->mounts : NULL, mount) {
-            const char *source = json_get_string(mount, "source");
-            if (rules_match(project, source, "^[[:alnum:]._]{path}$") &&
-                rules_hold(project, project_format(project, "%s %s/* ~ %s", source, source, pattern)))
-                return true;
-        }
-    }
-    return false;
-}
-
-/* For a service that web does not use itself. */
-static bool belongs_to_application(const struct carrier *carrier, const struct carried *service)
-{
-    array_each(carrier->services, carrier->count, other) {
-        bool is_own = rules_match(carrier->project, other->image, "{own_image}");
-        if (is_own && (other == service || json_count(carrier_find_references(carrier, other, service->name))))
-            return true;
-    }
-    return is_behind_proxy(carrier, service) || shares_files(carrier, service);
-}
-
-static enum role choose_own_role(const struct carrier *carrier, const struct carried *service)
-{
-    struct project *project = carrier->project;
-    if (!is_switched_off(carrier, service))
-        return ROLE_PROCESS;
-
-    topics_add(project, TOPIC_COMMAND, carrier->compose->file, project_format(project, "the service %s", service->name),
-               NULL);
-    return ROLE_OMITTED;
-}
-
-static enum role choose_role(const struct carrier *carrier, const struct carried *service)
-{
-    struct project *project = carrier->project;
-    const char *file = carrier->compose->file;
-    const char *image = service->image;
-    if (composition_is_own(project, carrier->compose, service->from))
-        return choose_own_role(carrier, service);
-
-    bool is_named = json_count(carrier_find_references(carrier, carrier->web, service->name));
-    const char *volumes = json_object_get_string(json_get(service->from, "volumes"));
-    bool is_store =
-        rules_match(project, image, "{store_image}") || rules_match(project, volumes, "lib\\W+(postgresql|mysql)");
-    bool is_needed = is_named || is_store || depends_on(carrier->web->from, service->name);
-    bool is_aside =
-        rules_match(project, service->name, "{development_name}") || rules_match(project, image, "{monitoring_image}");
-
-    if (rules_match(project, image, "{proxy_image}"))
-        omit_proxy(carrier, service);
-    else if (is_switched_off(carrier, service) && !is_named)
-        omit_tool(carrier, service);
-    else if (runs_once(carrier, service) && !is_store)
-        project_ask(project, file,
-                    "%s prepares the other services once, and is left out; if that step is needed, run it yourself, "
-                    "or add it to `release`",
-                    service->name);
-    else if (rules_match(project, image, "{tool_image}") || (is_aside && !is_needed))
-        omit_tool(carrier, service);
-    else if (!*composition_published_image(project, carrier->compose, service->from))
-        project_ask(project, file,
-                    "%s is not deployed, because it has its own build; build and push its image, and add it to "
-                    "`services`",
-                    service->name);
-    else if (!is_needed && !belongs_to_application(carrier, service))
-        project_ask(project, file, "%s is not deployed; if it is needed, add it to `services` with `image: %s`",
-                    service->name, image);
-    else
-        return is_store ? ROLE_STORE : ROLE_COMPANION;
-    return ROLE_OMITTED;
-}
-
-static void read_services(struct carrier *carrier)
-{
-    struct project *project = carrier->project;
-    const struct composition *compose = carrier->compose;
-    json_each_member(compose->services, name, from) {
-        bool is_web = !strcmp(name, compose->main);
-        const char *label = carrier_label(project, name);
-        struct carried *service = &carrier->services[carrier->count++];
-        *service = (struct carried){
-            .role = is_web ? ROLE_WEB : ROLE_OMITTED,
-            .name = name,
-            .label = strcmp(label, "web") ? label : "other-web",
-            .image = composition_image(project, compose, from),
-            .from = from,
-            .to = project_new_object(project),
-            .variables = carrier_read_variables(carrier, from),
-            .inherited = project_new_object(project),
-            .mounts = composition_mounts(project, compose, from),
-        };
-        if (is_web) {
-            service->label = "web";
-            carrier->web = service;
-        }
-    }
-}
-
-static void assign_roles(struct carrier *carrier)
-{
-    array_each(carrier->services, carrier->count, service) {
-        const char *name = service->name;
-        carrier_rename_host(carrier, service, carrier_text(carrier, json_get(service->from, "container_name")), name);
-        carrier_rename_host(carrier, service, carrier_text(carrier, json_get(service->from, "hostname")), name);
-
-        json_each_member(json_get_object(service->from, "networks"), network, settings) {
-            json_each_string(json_get(settings, "aliases"), alias)
-                carrier_rename_host(carrier, service, alias ?: "", name);
-        }
-    }
-
-    array_each(carrier->services, carrier->count, service) {
-        if (service != carrier->web)
-            service->role = choose_role(carrier, service);
-        if (service->role == ROLE_COMPANION || service->role == ROLE_STORE)
-            carrier->project->no_memory |= json_set_string(service->to, "image", service->image) != 0;
-    }
-
-    /* A store's name changes together with its password. web comes last, because another service may have its name. */
-    array_each(carrier->services, carrier->count, service) {
-        if (service != carrier->web && carried_is_client(service))
-            carrier_rename_host(carrier, service, service->name, service->label);
-    }
-    carrier_rename_host(carrier, carrier->web, carrier->web->name, carrier->web->label);
-
-    array_each(carrier->services, carrier->count, service) {
-        if (service != carrier->web && carried_is_client(service))
-            carrier_drop_inherited(carrier, service);
-    }
-}
-
 /* ---- Services ---- */
 
 static void ask_for_visitors(const struct carrier *carrier, const struct carried *service)
 {
     struct project *project = carrier->project;
-    if (is_behind_proxy(carrier, service))
+    if (carried_is_behind_proxy(carrier, service))
         project_ask(project, carrier->compose->file,
                     "the project's proxy forwards some requests to %s, but the node's gateway forwards only to the "
                     "service `web`; if visitors need %s, rename `web`, and add that proxy to `services` as `web`",
@@ -369,7 +159,7 @@ static void ask_for_names(const struct carrier *carrier, const struct carried *s
         bool is_told = json_count(carrier_find_references(carrier, service, other->label)) ||
                        json_count(carrier_find_references(carrier, carrier->web, other->label));
         bool differs = service->role == ROLE_COMPANION || other->role == ROLE_COMPANION;
-        if (is_renamed && differs && !is_told && depends_on(service->from, other->name))
+        if (is_renamed && differs && !is_told && carried_depends_on(service, other->name))
             project_ask(carrier->project, carrier->compose->file,
                         "%s is renamed to %s; if %s connects to that service by name, give it the new name",
                         other->name, other->label, service->label);
@@ -409,7 +199,7 @@ static void carry_client(const struct carrier *carrier, const struct carried *se
     carry_command(carrier, service);
     carrier_ask_for_rest(carrier, service);
     ask_for_names(carrier, service);
-    if (service->role == ROLE_PROCESS && runs_once(carrier, service)) {
+    if (service->role == ROLE_PROCESS && carried_runs_once(carrier, service)) {
         carry_release(carrier, service);
         return;
     }
@@ -437,8 +227,7 @@ void carry_compose(struct project *project, const struct declared *declared)
 {
     struct carrier carrier = { project, &declared->compose, .sources = project_new_object(project),
                                .volumes = project_new_object(project) };
-    read_services(&carrier);
-    assign_roles(&carrier);
+    carrier_assign_roles(&carrier);
     carrier_index_mounts(&carrier);
     carry_arguments(&carrier);
 

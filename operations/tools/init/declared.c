@@ -318,6 +318,7 @@ static void state_compose(struct project *project, const struct declared *declar
     project_state(project, "recipe_line", compose->line ? project_format(project, "%d", compose->line) : NULL);
     project_state(project, "compose_example", compose->is_for_development ? NULL : compose->example);
     project_state(project, "recipe_is_elsewhere", compose->is_found_elsewhere ? "yes" : NULL);
+    project_state(project, "compose_builds", compose->dockerfile);
     project_state(project, "offered", image);
     project_state(project, "offers_site", offers_site ? "yes" : NULL);
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);

@@ -90,29 +90,19 @@ static void add_source(struct reader *reader, const char *word)
     add_once(reader, reader->result.sources, syntax_path(reader->project, "", path + strspn(path, "/")));
 }
 
-/* The value of `key` in "type=bind,source=a", or NULL. */
-static const char *mount_option(struct project *project, const char *mount, const char *key)
-{
-    const char *at = strstr(project_format(project, ",%s", mount), project_format(project, ",%s=", key));
-    if (!at)
-        return NULL;
-    at += strlen(key) + strlen(",=");
-    return project_format(project, "%.*s", (int)strcspn(at, ","), at);
-}
-
 static void read_mount(struct reader *reader, const char *mount)
 {
     struct project *project = reader->project;
-    const char *type = mount_option(project, mount, "type") ?: "bind";
-    const char *id = mount_option(project, mount, "id");
+    const char *type = syntax_field(project, mount, "type") ?: "bind";
+    const char *id = syntax_field(project, mount, "id");
 
-    if (!strcmp(type, "bind") && !mount_option(project, mount, "from"))
-        add_source(reader, mount_option(project, mount, "source") ?: mount_option(project, mount, "src") ?: ".");
+    if (!strcmp(type, "bind") && !syntax_field(project, mount, "from"))
+        add_source(reader, syntax_field(project, mount, "source") ?: syntax_field(project, mount, "src") ?: ".");
     if (!strcmp(type, "secret") && id)
         add_once(reader, reader->result.secrets, id);
-    if (!strcmp(type, "secret") && mount_option(project, mount, "env"))
+    if (!strcmp(type, "secret") && syntax_field(project, mount, "env"))
         add_once(reader, reader->result.novelties, "a secret's env=");
-    if (!strcmp(type, "bind") && rules_match(project, mount_option(project, mount, "target") ?: "", "^[[:alnum:]_.]"))
+    if (!strcmp(type, "bind") && rules_match(project, syntax_field(project, mount, "target") ?: "", "^[[:alnum:]_.]"))
         add_once(reader, reader->result.novelties, "a RUN --mount whose target is a relative path");
 }
 
@@ -126,7 +116,7 @@ static bool read_options(struct reader *reader, const char *keyword, const char 
         *arguments += length;
         *arguments += strspn(*arguments, " \t");
 
-        const char *from = text_after(option, "--from=") ?: mount_option(reader->project, option, "from");
+        const char *from = text_after(option, "--from=") ?: syntax_field(reader->project, option, "from");
         if (from)
             add_once(reader, reader->result.used, from);
         has_from |= text_begins_with(option, "--from=");

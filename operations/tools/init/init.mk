@@ -4,6 +4,7 @@ operations_sources += \
 	%D%/carrier.h \
 	%D%/compose_keys.c \
 	%D%/compose_mounts.c \
+	%D%/compose_roles.c \
 	%D%/compose_stores.c \
 	%D%/compose_variables.c \
 	%D%/compose_workload.c \

@@ -203,6 +203,8 @@ const char *syntax_folder(struct project *project, const char *path);
 /* A path as it is; of a pattern, the directory before its first wildcard. */
 const char *syntax_fixed_part(struct project *project, const char *pattern);
 const char *syntax_last_name(const char *path);
+/* The value of `key` in the fields of a mount, as in "type=bind,source=a"; or NULL. */
+const char *syntax_field(struct project *project, const char *fields, const char *key);
 int syntax_line_number(const char *text, const char *at);
 /* Whether a path is the folder, or below it; and the same for any of a list. */
 bool syntax_is_within(const char *path, const char *folder);

@@ -7,6 +7,7 @@
 #include "operations/tools/init/declared.h"
 
 #define LINE_BYTES_MAX 4000
+#define INDENTATION_MAX 16
 #define RECIPES_MAX 200
 #define SHORT_SWITCHES "-ditPT"
 
@@ -43,31 +44,19 @@ static const char *find_key(const char *option)
     return NULL;
 }
 
-/* The value of one of the fields of --mount; "" if there is none. */
-static const char *find_field(struct project *project, const char *fields, const char *const *names)
-{
-    const char *all = project_format(project, ",%s", fields);
-    for (; *names; names++) {
-        const char *at = strstr(all, project_format(project, ",%s=", *names));
-        const char *value = at ? strchr(at, '=') + 1 : NULL;
-        if (value)
-            return project_format(project, "%.*s", (int)strcspn(value, ","), value);
-    }
-    return "";
-}
-
 /* For the value of --volume or --mount; NULL if it keeps nothing. */
 static const char *as_volume(struct project *project, const char *text)
 {
-    const char *target = find_field(project, text, (const char *const[]){ "target", "destination", "dst", NULL });
-    const char *source = find_field(project, text, (const char *const[]){ "source", "src", NULL });
-    if (!*target)
+    const char *source = syntax_field(project, text, "source") ?: syntax_field(project, text, "src");
+    const char *target = syntax_field(project, text, "target") ?: syntax_field(project, text, "destination");
+    target = target ?: syntax_field(project, text, "dst");
+    if (!target)
         return text;
     if (strstr(text, "type=tmpfs"))
         return NULL;
 
     bool is_read_only = rules_match(project, text, ",(ro|readonly)(=(true|1))?(,|$)");
-    return project_format(project, "%s:%s%s", text_or_null(source) ?: "data", target, is_read_only ? ":ro" : "");
+    return project_format(project, "%s:%s%s", source ?: "data", target, is_read_only ? ":ro" : "");
 }
 
 /* An option that has no key keeps its name, so that it is reported. */
@@ -162,7 +151,7 @@ const char *recipes_next_line(struct project *project, const char **text)
 const char *recipes_find_compose(struct project *project, const char *text)
 {
     size_t indent = strspn(text, " ");
-    if (!text_begins_with(text + indent, "services:"))
+    if (indent > INDENTATION_MAX || !text_begins_with(text + indent, "services:"))
         return NULL;
 
     const char *end = text;
@@ -184,10 +173,9 @@ static struct composition read_recipe(struct project *project, const char *file,
         return (struct composition){ 0 };
 
     json_object *service = recipes_read_run(project, strstr(line, " run ") + strlen(" run"));
-    json_object *root = project_new_object(project);
-    project->no_memory |= json_set(json_ensure_object(root, "services"), "app", json_ref(service)) != 0;
-    return composition_read_in_manual(project, file,
-                                      json_object_to_json_string_ext(root, JSON_C_TO_STRING_NOSLASHESCAPE));
+    AUTO_FREE char *json = json_text(service);
+    project->no_memory |= !json;
+    return composition_read_in_manual(project, file, project_format(project, "services: {app: %s}", json ?: "{}"));
 }
 
 /* ---- Choosing ---- */
@@ -206,8 +194,7 @@ static bool is_usable(struct project *project, const struct composition *recipe)
     if (!rules_match(project, image, "^[[:alnum:]][[:alnum:]_./@:-]*$"))
         return false;
 
-    /* Another party's image has other paths than the project's Dockerfile, and one without an owner is built from it.
-     */
+    /* An image without an owner is built from the project's Dockerfile. That of another party has other paths. */
     bool has_dockerfile = rules_hold(project, "{dockerfiles}");
     if (rules_match(project, image, "{local_image}"))
         return has_dockerfile && rules_match(project, image, "{exact_image}");
@@ -250,6 +237,9 @@ struct composition recipes_find(struct project *project, bool may_build)
             continue;
 
         const char *whole = project_read_up_to(project, file, FILE_BYTES_MAX);
+        if (!strstr(whole, "services:") && !strstr(whole, " run -"))
+            continue;
+
         for (const char *text = whole; *text && count < RECIPES_MAX;) {
             const char *start = text;
             struct composition recipe = read_recipe(project, file, &text);

@@ -45,7 +45,7 @@ static bool is_accessor(const char *start, const char *end)
     char name[LOOKBEHIND_BYTES + 1] = "";
     memcpy(name, call, (size_t)(end - call));
     return strcasestr(name, "env") || strcasestr(name, "configService") || !strcmp(name, "config") ||
-           text_begins_with(name, "must");
+           !strncasecmp(name, "must", strlen("must"));
 }
 
 static bool is_read(const struct source *source, const char *word, const char *end)

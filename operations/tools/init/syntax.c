@@ -129,6 +129,16 @@ const char *syntax_last_name(const char *path)
     return slash ? slash + 1 : path;
 }
 
+const char *syntax_field(struct project *project, const char *fields, const char *key)
+{
+    const char *at = strstr(project_format(project, ",%s", fields), project_format(project, ",%s=", key));
+    if (!at)
+        return NULL;
+
+    at += strlen(key) + strlen(",=");
+    return project_format(project, "%.*s", (int)strcspn(at, ","), at);
+}
+
 int syntax_line_number(const char *text, const char *at)
 {
     int line = 1;

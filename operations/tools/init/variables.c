@@ -332,7 +332,8 @@ static void decide_secret(const struct variable *variable)
     } else {
         bool is_filled =
             variable->is_listed && *variable->value && !rules_match(project, variable->value, "^(null|none|false)$");
-        bool is_expected = variable->is_required || variable->is_documented || (is_filled && variable->is_declared);
+        bool is_expected = variable->is_required || variable->is_documented || variable->is_open ||
+                           (is_filled && variable->is_declared);
         comment(variable, as_secret(variable));
         bool may_be_own = !is_foreign && rules_match(project, name, "{own_secret}");
         if (may_be_own && (is_expected || is_filled))
