@@ -94,6 +94,14 @@ def remove_path(path: str) -> None:
     Path(path).unlink(missing_ok=True)
 
 
+def has_content(path: str) -> bool:
+    """Whether it is a file, or a directory with entries. A large directory is not read to its end."""
+    if not os.path.isdir(path):
+        return os.path.lexists(path)
+    with os.scandir(path) as entries:
+        return any(entries)
+
+
 class Root:
     """Root works here on paths in which an image or a running container may have laid links. So all of that happens
     within the new root, and a container gets the node's directories only afterwards."""
@@ -156,6 +164,8 @@ class Root:
             return
 
         self.make_directory(os.path.dirname(place), self.owner)
+        if self.has_ids and volume.is_read_only and not has_content(path):
+            return self.make_directory(place)  # for claim
         if not os.path.exists(path):
             if not volume.may_be_file:
                 self.make_directory(place, self.owner)
@@ -170,6 +180,19 @@ class Root:
             os.rename(f"{coming}/{name}", f"{place}/{name}")
         self.copy_attributes(path, place)
         os.rmdir(coming)
+
+    def claim(self, path: str, volume: Volume) -> None:
+        """An empty place that root owns goes to the first other user that mounts it for writing."""
+        place = volume.place
+        if not self.has_ids or volume.is_read_only or has_content(place) or not os.path.isdir(place):
+            return
+        if os.lstat(place).st_uid != FIRST_ID:
+            return
+
+        if not os.path.isdir(path):
+            os.lchown(place, *self.owner)
+        elif self.user.uid or os.stat(path).st_uid != FIRST_ID:
+            self.copy_attributes(path, place)
 
     def adopt(self, place: str, owner: tuple[int, int]) -> None:
         """Gives the container what an account has written, or what has lost its owners on the way to this node."""
@@ -220,6 +243,7 @@ class Root:
         declared = os.stat(path) if os.path.exists(path) else None
         self.adopt(place, (declared.st_uid, declared.st_gid) if declared and declared.st_uid > FIRST_ID else self.owner)
         self.fill(path, volume)
+        self.claim(path, volume)
         if volume.is_linked or not os.path.isdir(place):
             return self.link(path, place)
 

@@ -62,4 +62,18 @@ if crun=$(command -v crun) && command -v runc >/dev/null; then
     touch no-program
     compare unshare --mount sh -c 'mount --bind no-program "$0" && exec "$@"' "$crun"
 fi
+
+echo "an empty volume goes to the service that writes to it, although root or a reader has mounted it first"
+idle="command: [sh, -c, 'sleep infinity; :'], stop_timeout_ms: 500"
+first="root: {image_archive: root.tar, volumes: ['one:/one'], $idle}, reader: {image_archive: number.tar, volumes: ['two:/two:ro'], $idle}"
+configure "services: {$first}"
+sed -i /directory:/d a.yaml
+expect 0 memories deploy a.yaml
+configure "services: {$first, writer: {image_archive: user.tar, volumes: ['one:/home/shop', 'two:/two'], $idle}}"
+sed -i /directory:/d a.yaml
+expect 0 memories update a a.yaml
+expect 0 memories run a --service writer -- stat -c %u /home/shop /two
+equal "$(echo "$out" | tr '\n' ' ')" "1234 1234 "
+expect 0 memories delete a --yes
+
 lacks "$test_dir/state" </proc/self/mounts
