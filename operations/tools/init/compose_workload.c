@@ -204,6 +204,10 @@ static void carry_client(const struct carrier *carrier, const struct carried *se
         return;
     }
 
+    if (service->role == ROLE_COMPANION && !json_get(service->from, "env_file"))
+        project->no_memory |=
+            json_set(project->declared->companions, service->label, json_ref(service->inherited)) != 0;
+
     if (service->role != ROLE_WEB) {
         carry_variables(carrier, service);
         ask_for_visitors(carrier, service);
@@ -214,7 +218,7 @@ static void carry_client(const struct carrier *carrier, const struct carried *se
                     service->image);
     else if (service->role == ROLE_PROCESS)
         project_say(project, file, "%s is imported as a service that uses the same image as the application",
-                    service->name);
+                    service->label);
     else if (!json_first_entry(to))
         return;
 

@@ -363,6 +363,7 @@ void guess_declarations(struct project *project)
     bool is_compose = rules_match(project, file, "\\.ya?ml$");
 
     declared->processes = project_keep(project, json_copy(project->workload));
+    declared->companions = project_new_object(project);
     state_names(project);
     declared->compose = composition_find(project, is_compose ? file : NULL);
     state_compose(project, declared);

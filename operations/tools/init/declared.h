@@ -45,9 +45,10 @@ struct composition {
 struct declared {
     struct dockerfile dockerfile;
     struct composition compose;
-    json_object *processes; /* the workload that the Procfile gives */
-    json_object *items;     /* see inventory.h */
-    json_object *ports;     /* [text] that the first recipe with any publishes */
+    json_object *processes;  /* the workload that the Procfile gives */
+    json_object *companions; /* {service of another image: {name: true} of web's variables that it declares too} */
+    json_object *items;      /* see inventory.h */
+    json_object *ports;      /* [text] that the first recipe with any publishes */
 };
 
 /* ---- dockerfile.c ---- */

@@ -206,11 +206,27 @@ static json_object *past_entrypoint(struct project *project, json_object *servic
     return json_build(JSON_REF("command", service), JSON_NEW("entrypoint", json_object_new_array()));
 }
 
+/* Each service gets the workload's `environment`, so a blank keeps a secret from one that Compose does not give it to.
+ */
+static void withhold_secrets(struct project *project, json_object *service, json_object *declared)
+{
+    json_each_member(json_get(project->workload, "environment"), name, value) {
+        if (!strstr(json_object_get_string(value), "secret:") || json_get(declared, name))
+            continue;
+
+        json_object *own = json_ensure_object(service, "environment");
+        project->no_memory |= !json_get(own, name) && json_set_string(own, name, "");
+    }
+}
+
 void finish_image(struct project *project)
 {
     json_object *services = json_get(project->workload, "services");
     if (!services)
         return;
+
+    json_each_member(project->declared->companions, label, declared)
+        withhold_secrets(project, json_get(services, label), declared);
 
     json_object *all = project_keep(project, json_build(JSON_TEXT("web", "CMD")));
     json_each_member(services, name, service) {

@@ -21,7 +21,7 @@ services:
     image: $registry/acme/album:1
     ports: ["80:3000"]
     volumes: ["./uploads:/uploads"]
-    environment: {THUMBS_URL: "http://album_thumbs:3000", THUMBS_TOKEN: "\${TOKEN:-public}"}
+    environment: {THUMBS_URL: "http://album_thumbs:3000", THUMBS_TOKEN: "\${TOKEN:-public}", JWT_SECRET: public}
   album_thumbs:
     image: $registry/acme/album-thumbs:1
     volumes: ["./uploads:/pictures"]
@@ -41,6 +41,10 @@ echo "both services have the same random key"
 token=$(get /proc/self/environ | tr '\0' '\n' | sed -n 's/^THUMBS_TOKEN=//p')
 equal "${#token}" 32
 from_thumbs /proc/self/environ | tr '\0' '\n' | finds "^LOGINS=site:$token\$"
+
+echo "the site's own key does not reach the other service"
+get /proc/self/environ | tr '\0' '\n' | finds -E '^JWT_SECRET=.{32}$'
+from_thumbs /proc/self/environ | tr '\0' '\n' | finds '^JWT_SECRET=$'
 
 echo "the site's upload reaches the other service, also after a restore"
 expect 0 memories exec a --service web -- sh -c 'echo cat >/uploads/one'
