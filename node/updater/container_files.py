@@ -182,17 +182,19 @@ class Root:
         os.rmdir(coming)
 
     def claim(self, path: str, volume: Volume) -> None:
-        """An empty place that root owns goes to the first other user that mounts it for writing."""
+        """An empty place that only root may write to gets the other owner that it would have got from this writer."""
         place = volume.place
         if not self.has_ids or volume.is_read_only or has_content(place) or not os.path.isdir(place):
             return
-        if os.lstat(place).st_uid != FIRST_ID:
+
+        info = os.lstat(place)
+        if info.st_uid != FIRST_ID or info.st_mode & (stat.S_IWGRP | stat.S_IWOTH):
             return
 
-        if not os.path.isdir(path):
-            os.lchown(place, *self.owner)
-        elif self.user.uid or os.stat(path).st_uid != FIRST_ID:
+        if os.path.isdir(path) and os.stat(path).st_uid != FIRST_ID:
             self.copy_attributes(path, place)
+        elif not os.path.exists(path) and self.user.uid:
+            os.lchown(place, *self.owner)
 
     def adopt(self, place: str, owner: tuple[int, int]) -> None:
         """Gives the container what an account has written, or what has lost its owners on the way to this node."""

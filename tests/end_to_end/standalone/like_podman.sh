@@ -65,15 +65,15 @@ fi
 
 echo "an empty volume goes to the service that writes to it, although root or a reader has mounted it first"
 idle="command: [sh, -c, 'sleep infinity; :'], stop_timeout_ms: 500"
-first="root: {image_archive: root.tar, volumes: ['one:/one'], $idle}, reader: {image_archive: number.tar, volumes: ['two:/two:ro'], $idle}"
+first="root: {image_archive: root.tar, volumes: ['one:/one', 'open:/tmp'], $idle}, reader: {image_archive: number.tar, volumes: ['two:/two:ro'], $idle}"
 configure "services: {$first}"
 sed -i /directory:/d a.yaml
 expect 0 memories deploy a.yaml
-configure "services: {$first, writer: {image_archive: user.tar, volumes: ['one:/home/shop', 'two:/two'], $idle}}"
+configure "services: {$first, writer: {image_archive: user.tar, volumes: ['one:/home/shop', 'two:/two', 'open:/open'], $idle}}"
 sed -i /directory:/d a.yaml
 expect 0 memories update a a.yaml
-expect 0 memories run a --service writer -- stat -c %u /home/shop /two
-equal "$(echo "$out" | tr '\n' ' ')" "1234 1234 "
+expect 0 memories run a --service writer -- stat -c %u /home/shop /two /open
+equal "$(echo "$out" | tr '\n' ' ')" "1234 1234 0 " # everybody may write to the last one
 expect 0 memories delete a --yes
 
 lacks "$test_dir/state" </proc/self/mounts
