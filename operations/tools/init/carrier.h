@@ -38,6 +38,7 @@ struct carrier {
     size_t count;
     struct carried *web;
     json_object *sources; /* {source of a mount: {"holder", "is_shared", "is_written", "volume"}} */
+    json_object *kept;    /* {path in `keep`: the source of its mount} */
     json_object *volumes; /* {name: true} of those that have been made */
 };
 

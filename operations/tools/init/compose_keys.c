@@ -13,6 +13,7 @@ struct sharing {
     struct project *project;
     json_object *values;    /* of the file's variables, with their specifiers */
     json_object *generated; /* {"$NAME": secret} */
+    json_object *replaced;  /* {key that was written out: secret} */
 };
 
 /* ---- Origins ---- */
@@ -29,11 +30,11 @@ static const char *find_login(struct project *project, const char *url)
     return project_format(project, "%.*s", (int)strcspn(token, "&"), token);
 }
 
-/* "$NAME" for each variable of the file that it uses. */
-static json_object *list_sources(struct project *project, json_object *variable)
+/* "$NAME" for each variable of the file that a text uses. */
+static json_object *list_sources(struct project *project, const char *text)
 {
     json_object *sources = project_new_array(project);
-    for (const char *at = json_get_string(variable, "written"); (at = strchr(at, '$'));) {
+    for (const char *at = text; (at = strchr(at, '$'));) {
         at += strspn(at, "${");
         project->no_memory |= json_add_format(sources, "$%.*s", (int)strspn(at, WORD_CHARACTERS), at) != 0;
     }
@@ -59,7 +60,7 @@ static json_object *index_origins(struct project *project, const struct carried 
 {
     json_object *index = project_new_object(project);
     json_each_member(service->variables, name, variable) {
-        json_object *origins = list_sources(project, variable);
+        json_object *origins = list_sources(project, json_get_string(variable, "written"));
         const char *origin = find_origin(project, name, variable);
         project->no_memory |= origin && *origin != '$' && json_add_string(origins, origin);
 
@@ -77,6 +78,7 @@ static void generate(const struct sharing *sharing, const char *origin, const ch
     struct project *project = sharing->project;
     if (*origin != '$') {
         project->no_memory |= !json_get(variable, "secret") && json_set_string(variable, "secret", secret);
+        project->no_memory |= json_set_string(sharing->replaced, origin, secret) != 0;
     } else if (!json_get(sharing->generated, origin)) {
         project->no_memory |= json_set_string(sharing->generated, origin, secret) ||
                               json_set_format(sharing->values, origin + 1, "%%{secret:%s}", secret);
@@ -106,7 +108,12 @@ static void share_signing_keys(const struct sharing *sharing, const struct carri
     }
 }
 
-/* A server may also get a key in order to pass it to a third party. Its own name for the variable shows that. */
+/* A server may also get a key in order to pass it to a third party. Only a variable's name shows that. */
+static bool is_passed_on(struct project *project, const char *name)
+{
+    return rules_match(project, name, "{foreign_name}|RELAY|UPSTREAM");
+}
+
 static void share_logins(const struct sharing *sharing, const struct carried *client, const struct carried *server)
 {
     struct project *project = sharing->project;
@@ -117,15 +124,16 @@ static void share_logins(const struct sharing *sharing, const struct carried *cl
         const char *origin = find_origin(project, name, key);
         bool is_generic = rules_match(project, name, "{generic_key}");
         bool is_url = json_has_string(references, name);
-        if (!origin || !(is_generic || is_url || carrier_is_for_server(project, name, server, references)))
+        bool is_tied = carrier_is_for_server(project, name, server, references);
+        if (!origin || !(is_generic || is_url || is_tied) || (*origin == '$' && is_passed_on(project, origin + 1)))
             continue;
 
         const char *secret = name_secret(project, is_url ? server : client, is_url ? "password" : name);
-        if (is_generic && json_get(server->inherited, name))
+        if (!is_url && json_get(server->inherited, name) && !is_passed_on(project, name))
             generate(sharing, origin, secret, key);
 
         json_each_string(json_get(index, origin), twin) {
-            if (rules_match(project, twin, "{foreign_name}|RELAY|UPSTREAM"))
+            if (is_passed_on(project, twin))
                 continue;
 
             json_object *variable = json_get(server->variables, twin);
@@ -161,7 +169,7 @@ static const char *compose_value(const struct sharing *sharing, const char *name
         return replace_key(project, name, variable);
 
     bool has_secret = false;
-    json_each_string(list_sources(project, variable), source)
+    json_each_string(list_sources(project, json_get_string(variable, "written")), source)
         has_secret |= json_get(sharing->generated, source) != NULL;
     if (!has_secret)
         return NULL;
@@ -189,6 +197,24 @@ static void settle(const struct sharing *sharing, const struct carried *service)
     }
 }
 
+/* A key in a command, or within a longer value, is not replaced. */
+static void ask_for_remains(const struct sharing *sharing, const struct carried *service, const char *place,
+                            const char *text)
+{
+    struct project *project = sharing->project;
+    const char *secret = NULL;
+    json_each_member(sharing->replaced, key, for_key)
+        secret = strstr(text, key) ? json_object_get_string(for_key) : secret;
+    json_each_string(list_sources(project, text), source)
+        secret = json_get_string(sharing->generated, source) ?: secret;
+
+    if (secret)
+        project_ask(project, sharing->carrier->compose->file,
+                    "%s of the service %s seems to contain a key that the random secret %s has replaced elsewhere; "
+                    "give the service that secret in a variable",
+                    place, service->label, secret);
+}
+
 static void share_with_others(const struct sharing *sharing, const struct carried *service)
 {
     array_each(sharing->carrier->services, sharing->carrier->count, other) {
@@ -204,7 +230,9 @@ static void share_with_others(const struct sharing *sharing, const struct carrie
 void carrier_share_keys(const struct carrier *carrier)
 {
     struct project *project = carrier->project;
-    const struct sharing sharing = { carrier, project, project_new_object(project), project_new_object(project) };
+    const struct sharing sharing = { carrier, project, .values = project_new_object(project),
+                                     .generated = project_new_object(project),
+                                     .replaced = project_new_object(project) };
     json_each_member(carrier->compose->values, source, example)
         project->no_memory |=
             json_set_string(sharing.values, source, project_escape(project, json_object_get_string(example))) != 0;
@@ -217,7 +245,15 @@ void carrier_share_keys(const struct carrier *carrier)
     }
 
     array_each(carrier->services, carrier->count, service) {
-        if (carried_is_client(service))
-            settle(&sharing, service);
+        if (!carried_is_client(service))
+            continue;
+
+        settle(&sharing, service);
+        ask_for_remains(&sharing, service, "the command",
+                        json_object_get_string(json_get(service->from, "command")) ?: "");
+        json_each_member(service->variables, name, variable) {
+            if (!variables_sounds_secret(project, name))
+                ask_for_remains(&sharing, service, name, json_get_string(variable, "value"));
+        }
     }
 }

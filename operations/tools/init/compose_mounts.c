@@ -127,6 +127,9 @@ static void ask_for_outer(const struct carrier *carrier, const struct carried *s
 {
     struct project *project = carrier->project;
     const char *outer = syntax_folder(project, mount->source);
+    while (strchr(outer, '/') && !json_get(carrier->sources, outer))
+        outer = syntax_folder(project, outer);
+
     const char *holder = json_get_string(json_get(carrier->sources, outer), "holder");
     bool is_own = holder && (has_own_image(service) ? *holder == '/' : !strcmp(holder, service->label));
     if (holder && !is_own && service->role != ROLE_STORE)
@@ -134,6 +137,21 @@ static void ask_for_outer(const struct carrier *carrier, const struct carried *s
                     "%s of the service %s is no longer a part of %s, which another service mounts; if both need these "
                     "files, give both the same volume",
                     mount->source, service->label, outer);
+}
+
+/* `keep` has one directory for each path. */
+static void keep(const struct carrier *carrier, const struct carried *service, const struct mount *mount)
+{
+    struct project *project = carrier->project;
+    const char *other = json_get_string(carrier->kept, mount->target);
+    if (other && strcmp(other, identify(mount)))
+        project_ask(project, carrier->compose->file,
+                    "%s now shares %s with another service of its image; if they need separate directories, give each "
+                    "its own entry in `volumes`",
+                    service->label, mount->target);
+
+    project->no_memory |= json_set_string(carrier->kept, mount->target, identify(mount)) != 0;
+    image_keep(project, carrier->compose->file, mount->target);
 }
 
 /* ---- Files ---- */
@@ -203,6 +221,10 @@ static bool carry_files(const struct carrier *carrier, const struct carried *ser
 void carry_mounts(const struct carrier *carrier, const struct carried *service)
 {
     struct project *project = carrier->project;
+    if (rules_match(project, json_object_get_string(json_get(service->from, "volumes")), "\"subpath\""))
+        project_ask(project, carrier->compose->file,
+                    "the key `subpath` of %s is not imported, so the service gets the whole volume", service->label);
+
     json_each(service->mounts, entry) {
         struct mount mount = read_mount(entry);
         json_object *source = json_get(carrier->sources, identify(&mount));
@@ -215,7 +237,7 @@ void carry_mounts(const struct carrier *carrier, const struct carried *service)
 
         ask_for_outer(carrier, service, &mount);
         if (has_own_image(service))
-            image_keep(project, carrier->compose->file, mount.target);
+            keep(carrier, service, &mount);
         else
             add_volume(carrier, find_volumes(carrier, service), name_volume(carrier, service->label), mount.target);
     }

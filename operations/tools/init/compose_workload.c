@@ -230,7 +230,7 @@ static void carry_client(const struct carrier *carrier, const struct carried *se
 void carry_compose(struct project *project, const struct declared *declared)
 {
     struct carrier carrier = { project, &declared->compose, .sources = project_new_object(project),
-                               .volumes = project_new_object(project) };
+                               .kept = project_new_object(project), .volumes = project_new_object(project) };
     carrier_assign_roles(&carrier);
     carrier_index_mounts(&carrier);
     carry_arguments(&carrier);
