@@ -118,7 +118,8 @@ static void share_logins(const struct sharing *sharing, const struct carried *cl
 {
     struct project *project = sharing->project;
     json_object *references = carrier_find_references(sharing->carrier, client, server->label);
-    json_object *index = json_count(references) ? index_origins(project, server) : NULL;
+    bool is_used = json_count(references) || carried_depends_on(client, server->name);
+    json_object *index = is_used ? index_origins(project, server) : NULL;
 
     json_each_member(index ? client->variables : NULL, name, key) {
         const char *origin = find_origin(project, name, key);
